@@ -3,7 +3,7 @@
 
 @template.layout(title = page.name(), place = "project", content = @`
 <h2 class="title">${page.name()}</h2>
-<p class="summary">${page.sentence()}</p>
+<p class="summary">${page.formatSummary()}</p>
 <section class="block">
 <div><h3>Releases</h3><p>What is known of its wheels.</p></div>
 <div class="content">
@@ -12,6 +12,6 @@
 </section>
 <section class="block">
 <div><h3>Badge</h3><p>For the pages of your own project.</p></div>
-<div class="content"><p><img src="/badge/${page.name()}.svg" alt="${page.sentence()}"></p><p><code>/badge/${page.name()}.svg</code></p></div>
+<div class="content"><p><img src="/badge/${page.name()}.svg" alt="${page.formatSummary()}"></p><p><code>/badge/${page.name()}.svg</code></p></div>
 </section>
 `)

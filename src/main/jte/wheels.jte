@@ -7,12 +7,12 @@
 <thead><tr>@if(withNames)<th scope="col">Package</th>@endif<th scope="col">Version</th><th scope="col">Result</th><th scope="col">Why</th><th scope="col" class="number">When (UTC)</th></tr></thead>
 <tbody>
 @for(WheelVerificationRow wheel : wheels)
-<tr class="${wheel.word()}">
+<tr class="${wheel.statusLabel()}">
 @if(withNames)<th scope="row"><a href="/project/${wheel.project()}">${wheel.project()}</a></th>@endif
 <td class="of">@if(wheel.isDone())<a href="/wheel/${wheel.sha256()}">${wheel.version()}</a>@else${wheel.version()}@endif</td>
-<td class="is"><span class="badge">${wheel.word()}</span></td>
-<td class="why">${wheel.why()}</td>
-<td class="number when"><time datetime="${wheel.changed().toString()}">${wheel.when()}</time></td>
+<td class="is"><span class="badge">${wheel.statusLabel()}</span></td>
+<td class="why">${wheel.formatDetails()}</td>
+<td class="number when"><time datetime="${wheel.changedAt().toString()}">${wheel.formatChangedAt()}</time></td>
 </tr>
 @endfor
 </tbody>

@@ -47,38 +47,41 @@ import tools.jackson.databind.JsonNode;
 /// Checks the program against the five layers of ARCHITECTURE.md, and to the rules of
 /// CONTRIBUTING.md that can be seen in class files.
 class ArchitectureTest {
-  private static final String ROOT = "org.asaman";
+  private static final String ROOT_PACKAGE = "org.asaman";
 
   /// The packages that carry out a plan.
-  private static final String[] EXECUTION = {"..engine.build..", "..engine.lock"};
+  private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.lock"};
 
   /// The program's own classes; the messages of protocols are generated.
-  private static final JavaClasses CLASSES =
+  private static final JavaClasses PRODUCTION_CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> location.contains("/org/asaman/"))
           .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
 
   @Test
-  void theRulesLookAtTheWholeProgram() {
-    assertThat(CLASSES.size()).isGreaterThan(350);
-    assertThat(CLASSES.stream().map(ArchitectureTest::part).collect(Collectors.toSet()))
+  void importsClassesFromAllFiveLayers() {
+    assertThat(PRODUCTION_CLASSES.size()).isGreaterThan(350);
+    assertThat(
+            PRODUCTION_CLASSES.stream()
+                .map(ArchitectureTest::getLayerName)
+                .collect(Collectors.toSet()))
         .containsExactlyInAnyOrder("formats", "engine", "proof", "sync", "apps");
   }
 
   @Test
-  void partsUseOnlyThoseBelowThem() {
+  void forbidsDependenciesOnHigherLayers() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .layer("formats")
-        .definedBy(ROOT + ".formats..")
+        .definedBy(ROOT_PACKAGE + ".formats..")
         .layer("engine")
-        .definedBy(ROOT + ".engine..")
+        .definedBy(ROOT_PACKAGE + ".engine..")
         .layer("proof")
-        .definedBy(ROOT + ".proof..")
+        .definedBy(ROOT_PACKAGE + ".proof..")
         .layer("sync")
-        .definedBy(ROOT + ".sync..")
+        .definedBy(ROOT_PACKAGE + ".sync..")
         .layer("apps")
-        .definedBy(ROOT + ".apps..")
+        .definedBy(ROOT_PACKAGE + ".apps..")
         .whereLayer("apps")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("sync")
@@ -87,33 +90,33 @@ class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("sync", "apps")
         .whereLayer("engine")
         .mayOnlyBeAccessedByLayers("proof", "sync", "apps")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void formatsStartNoProgramsAndUseNoNetwork() {
+  void forbidsSubprocessesAndNetworkInFormatsLayer() {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + ".formats..")
+        .resideInAPackage(ROOT_PACKAGE + ".formats..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.net.http..", "org.apache.hc..", "io.grpc..")
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class, Process.class, java.net.Socket.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   /// The kinds are private to their package, and only planning asks a toolchain whether it is
   /// hermetic.
   @Test
-  void onlyTheSystemAndThePlannerKnowTheKindOfSystem() {
+  void hidesTargetSystemSubclassesFromBuildExecution() {
     assertThat(TargetSystem.class.getPermittedSubclasses())
         .hasSize(4)
-        .noneMatch(kind -> java.lang.reflect.Modifier.isPublic(kind.getModifiers()));
+        .noneMatch(subclass -> java.lang.reflect.Modifier.isPublic(subclass.getModifiers()));
     noClasses()
         .that()
-        .resideInAnyPackage(EXECUTION)
+        .resideInAnyPackage(EXECUTION_PACKAGES)
         .or()
         .resideInAPackage("..engine.service")
         .should()
@@ -125,11 +128,11 @@ class ArchitectureTest {
                         .getName()
                         .matches(
                             "(is|says|select|open|with)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void planningBuildsNothing() {
+  void forbidsPlanningCodeToDependOnExecutionCode() {
     noClasses()
         .that()
         .resideInAnyPackage(
@@ -139,15 +142,15 @@ class ArchitectureTest {
             "..engine.plan.packagemanager")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(EXECUTION)
-        .check(CLASSES);
+        .resideInAnyPackage(EXECUTION_PACKAGES)
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void executionTakesItsInputFilesFromThePlan() {
+  void forbidsExecutionCodeToReadProjectFiles() {
     noClasses()
         .that()
-        .resideInAnyPackage(EXECUTION)
+        .resideInAnyPackage(EXECUTION_PACKAGES)
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(BuildPlanner.class, ParsedProjectFileCache.class, DependencyFileReader.class)
@@ -155,11 +158,11 @@ class ArchitectureTest {
         .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()
         .callMethod(BuildLockFile.class, "readProject", Path.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void syncPlansAndRendersWithoutTheEngineOrTheDisk() {
+  void forbidsSyncPlanningToUseFileSystemOrBuildEngine() {
     noClasses()
         .that()
         .haveNameMatching(
@@ -168,83 +171,85 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .belongToAnyOf(
             Files.class, WheelBuildService.class, BuildPlanner.class, DiskCacheStore.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void onlyTheReaderKnowsTheProjectsOfOlderReleases() {
+  void confinesLegacyProjectLayoutToSyncReadPackage() {
     assertThat(
-            CLASSES
-                .get(ROOT + ".sync.read.ProjectLayout$ChoiceSource")
+            PRODUCTION_CLASSES
+                .get(ROOT_PACKAGE + ".sync.read.ProjectLayout$ChoiceSource")
                 .getDirectDependenciesToSelf())
         .isNotEmpty()
-        .allMatch(use -> use.getOriginClass().getPackageName().endsWith(".sync.read"));
+        .allMatch(
+            dependency -> dependency.getOriginClass().getPackageName().endsWith(".sync.read"));
   }
 
   @Test
-  void onlyTheReaderAsksWhetherTheSettingsHaveSyncsTable() {
+  void confinesSyncConfigLookupToSyncReadPackage() {
     assertThat(
-            CLASSES
+            PRODUCTION_CLASSES
                 .get(ProjectConfig.class)
                 .getMethod("findSyncConfig", Path.class)
                 .getAccessesToSelf())
-        .extracting(use -> use.getOriginOwner().getPackageName())
-        .filteredOn(name -> name.startsWith(ROOT + ".sync"))
-        .containsOnly(ROOT + ".sync.read");
+        .extracting(access -> access.getOriginOwner().getPackageName())
+        .filteredOn(name -> name.startsWith(ROOT_PACKAGE + ".sync"))
+        .containsOnly(ROOT_PACKAGE + ".sync.read");
   }
 
   @Test
-  void noClassGetsTheWiring() {
+  void allowsOnlyBuildServiceToUseComponentFactory() {
     assertThat(
-            CLASSES
-                .get(ROOT + ".engine.service.BuildComponentFactory")
+            PRODUCTION_CLASSES
+                .get(ROOT_PACKAGE + ".engine.service.BuildComponentFactory")
                 .getDirectDependenciesToSelf())
-        .allMatch(use ->
-            use.getOriginClass()
+        .allMatch(dependency ->
+            dependency
+                .getOriginClass()
                 .getName()
                 .matches(".*\\.(WheelBuildService|BuildComponentFactory.*)"));
   }
 
   @Test
-  void terminalOutputKnowsNoCommandAndCommandsKnowNoOldOne() {
+  void restrictsDependenciesBetweenCliPackages() {
     noClasses()
         .that()
         .resideInAPackage("..cli.terminal")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..cli.commands")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
     noClasses()
         .that()
         .resideOutsideOfPackages("..apps.cli", "..cli.legacy")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..cli.legacy")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void packagesHaveNoCycles() {
-    slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(CLASSES);
+  void forbidsPackageCycles() {
+    slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void onlyTheCommandLinePrintsExitsAndLooksAtTheEnvironment() {
+  void allowsStdioExitAndGetenvOnlyInCli() {
     noClasses()
         .that()
         .resideOutsideOfPackage(Main.class.getPackageName() + "..")
         .should(ACCESS_STANDARD_STREAMS)
         .orShould(
             accessTargetWhere(
-                describe("System.in, exit or getenv", ArchitectureTest::isOfTheProcess)))
-        .check(CLASSES);
+                describe("System.in, exit or getenv", ArchitectureTest::accessesStdinExitOrGetenv)))
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void nothingIsPackedByTheJavaPlatform() {
+  void forbidsJdkCompressionOutsideServer() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT + ".apps.serve") // what a server answers is not kept
+        .resideOutsideOfPackage(ROOT_PACKAGE + ".apps.serve") // what a server answers is not kept
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(
@@ -255,12 +260,12 @@ class ArchitectureTest {
             JarOutputStream.class,
             ZipOutputStream.class)
         .because("its zlib, and so the bytes, differ between machines: use CanonicalZipWriter")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   /// The old commands convert one JSON format to another.
   @Test
-  void resultsAreTypedValues() {
+  void forbidsUntypedJsonInResultHandlingCode() {
     noClasses()
         .that()
         .haveNameMatching(
@@ -268,14 +273,14 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void onlyThePolicyDecides() {
+  void forbidsAppsLayerToEvaluatePolicyRules() {
     noClasses()
         .that()
-        .resideInAPackage(ROOT + ".apps..")
+        .resideInAPackage(ROOT_PACKAGE + ".apps..")
         .should()
         .callMethod(WheelMatchLevel.class, "compareTo", Enum.class)
         .orShould()
@@ -287,18 +292,18 @@ class ArchitectureTest {
             String.class)
         .orShould()
         .callMethod(WheelMatchLevel.class, "isAsGoodAs", WheelMatchLevel.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void onlyThePolicyMakesDecisions() {
-    assertThat(CLASSES.get(VerificationPolicyDecision.class).getConstructorCallsToSelf())
+  void allowsOnlyVerificationPolicyToCreateDecisions() {
+    assertThat(PRODUCTION_CLASSES.get(VerificationPolicyDecision.class).getConstructorCallsToSelf())
         .isNotEmpty()
         .allMatch(call -> call.getOriginOwner().isEquivalentTo(VerificationPolicy.class));
   }
 
   @Test
-  void theModelAndThePolicyKnowNoEngineAndNoCheck() {
+  void keepsModelAndPolicyIndependentOfEngineAndChecks() {
     noClasses()
         .that()
         .resideInAnyPackage("..proof.model", "..proof.policy")
@@ -306,22 +311,22 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "..engine..", "..proof.compare", "..proof.check..", "..proof.rules", "..proof.verify")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void theComparisonOfAProofKnowsNoBackendAndNoRule() {
+  void keepsWheelComparisonIndependentOfBuildBackends() {
     noClasses()
         .that()
         .resideInAPackage("..proof.same")
         .should()
         .dependOnClassesThat()
         .resideOutsideOfPackages("java..", "..formats..", "..proof.tree", "..proof.same")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void onlyTheSequenceStartsACheck() {
+  void runsVerificationStagesFromOneClassOnly() {
     methods()
         .that()
         .haveFullNameMatching(
@@ -330,12 +335,12 @@ class ArchitectureTest {
         .onlyBeCalled()
         .byClassesThat()
         .haveSimpleName("WheelVerificationPipeline")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   /// The JSON also holds each stored result, so it reads more.
   @Test
-  void formatsOnlyPrintTheReport() {
+  void forbidsReportFormattersToUsePolicyOrRawResults() {
     noClasses()
         .that()
         .haveNameMatching(".*\\.report\\.Verify(Text|Markdown|Sarif).*")
@@ -345,47 +350,54 @@ class ArchitectureTest {
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(WheelVerificationResult.class)
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void noClassOfResultsSharesItsName() {
-    Map<String, List<JavaClass>> byName =
-        CLASSES.stream()
+  void requiresUniqueNamesForVerificationClasses() {
+    Map<String, List<JavaClass>> classesByName =
+        PRODUCTION_CLASSES.stream()
             .filter(JavaClass::isTopLevelClass)
             .collect(Collectors.groupingBy(JavaClass::getSimpleName));
-    assertThat(byName.values().stream().filter(same -> same.size() > 1).flatMap(List::stream))
-        .noneMatch(one -> one.getPackageName().matches(".*\\.(model|policy|verify|report)"));
+    assertThat(
+            classesByName.values().stream()
+                .filter(classesWithSameName -> classesWithSameName.size() > 1)
+                .flatMap(List::stream))
+        .noneMatch(
+            javaClass -> javaClass.getPackageName().matches(".*\\.(model|policy|verify|report)"));
   }
 
   @Test
-  void onlyTheServerUsesItsLibraries() {
+  void confinesServerLibrariesToServePackage() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT + ".apps.serve..")
+        .resideOutsideOfPackage(ROOT_PACKAGE + ".apps.serve..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.helidon..", "org.jdbi..", "org.flywaydb..", "com.zaxxer..", "gg.jte..")
         .because("the launcher loads them for asaman serve alone")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
-  void nothingLogs() {
+  void forbidsLoggingFrameworks() {
     noClasses()
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.util.logging..", "org.slf4j..", "org.apache.logging..")
         .because("what happens is a ProgressEvent, and what is wrong is a Problem")
-        .check(CLASSES);
+        .check(PRODUCTION_CLASSES);
   }
 
-  private static String part(JavaClass each) {
-    return each.getPackageName().substring(ROOT.length() + 1).replaceFirst("\\..*", "");
+  private static String getLayerName(JavaClass javaClass) {
+    return javaClass
+        .getPackageName()
+        .substring(ROOT_PACKAGE.length() + 1)
+        .replaceFirst("\\..*", "");
   }
 
-  private static boolean isOfTheProcess(JavaAccess<?> access) {
+  private static boolean accessesStdinExitOrGetenv(JavaAccess<?> access) {
     return access.getTargetOwner().isEquivalentTo(System.class)
         && Set.of("in", "exit", "getenv").contains(access.getName());
   }

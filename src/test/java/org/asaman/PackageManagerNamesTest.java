@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 /// Keeps the knowledge of each package manager in the files that are named after it.
 class PackageManagerNamesTest {
-  private static final Path SOURCES = Path.of("src/main/java/org/asaman");
-  private static final Pattern MANAGER =
+  private static final Path SOURCE_ROOT = Path.of("src/main/java/org/asaman");
+  private static final Pattern PACKAGE_MANAGER_NAME =
       Pattern.compile("(?i)poetry|pdm|pipenv|pipfile|\"uv\\.lock\"");
-  private static final Pattern OWN_FILE =
+  private static final Pattern ADAPTER_CLASS_NAME =
       Pattern.compile("Poetry|Pdm|Pipenv|Pipfile|(Uv|Pip)\\w+Adapter");
 
   /// The other classes whose code may name a manager, by reason.
-  private static final Map<String, List<String>> EXCEPTIONS =
+  private static final Map<String, List<String>> EXEMPT_CLASSES_BY_REASON =
       Map.of(
           "registers the adapters",
               List.of("PackageManager", "PackageManagerSettings", "EnvironmentAdapter"),
@@ -39,20 +39,20 @@ class PackageManagerNamesTest {
           "has examples in its help", List.of("ServeCommand"));
 
   @Test
-  void onlyAdaptersNamePackageManagers() throws IOException {
-    List<String> classes = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(SOURCES)) {
+  void allowsPackageManagerNamesOnlyInAdapters() throws IOException {
+    List<String> classNames = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCE_ROOT)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String name = String.valueOf(file.getFileName()).replace(".java", "");
         String code = Files.readString(file).replaceAll("(?m)(^| )//.*", "");
-        if (!OWN_FILE.matcher(name).find() && MANAGER.matcher(code).find()) {
-          classes.add(name);
+        if (!ADAPTER_CLASS_NAME.matcher(name).find() && PACKAGE_MANAGER_NAME.matcher(code).find()) {
+          classNames.add(name);
         }
       }
     }
-    assertThat(classes)
+    assertThat(classNames)
         .as("classes that name a package manager; add a method to its adapter instead")
         .containsExactlyInAnyOrderElementsOf(
-            EXCEPTIONS.values().stream().flatMap(List::stream).toList());
+            EXEMPT_CLASSES_BY_REASON.values().stream().flatMap(List::stream).toList());
   }
 }

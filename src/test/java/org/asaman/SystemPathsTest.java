@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 /// class files are looked through for paths that only Unix systems have.
 class SystemPathsTest {
   /// What runs on Linux alone.
-  private static final Set<String> LINUX_ONLY = Set.of("sandbox", "rootfs");
+  private static final Set<String> LINUX_ONLY_PACKAGES = Set.of("sandbox", "rootfs");
 
   /// The classes elsewhere that name such a path, and why they may.
-  private static final Map<String, String> REASONS =
+  private static final Map<String, String> EXEMPTION_REASONS_BY_CLASS =
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
@@ -82,47 +82,53 @@ class SystemPathsTest {
               + "|srv|mnt|private|Library|System|Applications)(?![\\w-])");
 
   @Test
-  void onlyWhatRunsOnLinuxCountsOnItsFolders() throws Exception {
-    Path classes =
+  void forbidsHardCodedUnixPathsInPortableCode() throws Exception {
+    Path classesDirectory =
         Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI())
             .resolve("org/asaman");
-    Set<String> found = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(classes)) {
+    Set<String> classesWithSystemPaths = new TreeSet<>();
+    try (Stream<Path> files = Files.walk(classesDirectory)) {
       files
           .filter(file -> file.toString().endsWith(".class"))
-          .filter(file -> !LINUX_ONLY.contains(within(classes, file).getName(0).toString()))
-          .filter(file -> !systemPaths(file).isEmpty())
-          .map(file -> within(classes, file).toString().replaceFirst("(\\$.*)?\\.class$", ""))
-          .forEach(name -> found.add(name.replace(File.separatorChar, '.')));
+          .filter(file ->
+              !LINUX_ONLY_PACKAGES.contains(
+                  getPackageAndFileName(classesDirectory, file).getName(0).toString()))
+          .filter(file -> !findSystemPaths(file).isEmpty())
+          .map(file ->
+              getPackageAndFileName(classesDirectory, file)
+                  .toString()
+                  .replaceFirst("(\\$.*)?\\.class$", ""))
+          .forEach(name -> classesWithSystemPaths.add(name.replace(File.separatorChar, '.')));
     }
-    assertThat(found)
+    assertThat(classesWithSystemPaths)
         .as("classes that name a system path; look it up, or give the reason here")
-        .isEqualTo(REASONS.keySet());
+        .isEqualTo(EXEMPTION_REASONS_BY_CLASS.keySet());
   }
 
   /// Returns the file name of a class, with the last part of its package.
-  private static Path within(Path classes, Path file) {
-    Path path = classes.relativize(file);
+  private static Path getPackageAndFileName(Path classesDirectory, Path file) {
+    Path path = classesDirectory.relativize(file);
     return path.subpath(path.getNameCount() - 2, path.getNameCount());
   }
 
   @Test
-  void pathsAreFoundInConstantsAndInWhatIsPutTogether() throws URISyntaxException {
-    Path own =
+  void findsUnixPathsInLiteralsAndConcatenatedStrings() throws URISyntaxException {
+    Path exampleClassFile =
         Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().toURI())
             .resolve("org/asaman/SystemPathsTest$Example.class");
-    assertThat(systemPaths(own)).containsExactlyInAnyOrder("/usr/bin/env", "PATH=/bin:\1");
+    assertThat(findSystemPaths(exampleClassFile))
+        .containsExactlyInAnyOrder("/usr/bin/env", "PATH=/bin:\1");
   }
 
   /// Names two system paths, and some texts that are none.
   record Example(String name) {
-    List<String> texts() {
+    List<String> sampleStrings() {
       return List.of(
           "/usr/bin/env", "PATH=/bin:" + name, name + "/home", "a/usr/b", "/users", "s/etc/x/");
     }
   }
 
-  private static List<String> systemPaths(Path classFile) {
+  private static List<String> findSystemPaths(Path classFile) {
     try {
       return StreamSupport.stream(
               ClassFile.of().parse(classFile).constantPool().spliterator(), false)

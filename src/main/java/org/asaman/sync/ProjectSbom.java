@@ -64,7 +64,7 @@ public record ProjectSbom(
           .forEach(wheels::add);
     }
     return new CycloneDxSbomGenerator(
-        CycloneDxSbomGenerator.Application.in(
+        CycloneDxSbomGenerator.Application.fromPyproject(
             request.root(), String.valueOf(request.input().getFileName())),
         wheels.stream()
             .map(planned -> LockedBuilds.describe(planned, planned.chosenWheel().hash()))

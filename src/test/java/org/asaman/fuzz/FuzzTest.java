@@ -12,16 +12,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Every input that `./check fuzz` begins with, and every one that it has found a fault with.
 class FuzzTest {
-  private static final Path INPUTS = Path.of("src/test/fuzz");
+  private static final Path CORPUS_DIR = Path.of("src/test/fuzz");
 
   @ParameterizedTest
   @EnumSource
-  void readsOrRefuses(FuzzedParser reader) throws IOException, InterruptedException {
-    try (Stream<Path> files = Files.list(INPUTS.resolve(reader.name()))) {
+  void parsesOrCleanlyRejectsEveryCorpusInput(FuzzedParser parser)
+      throws IOException, InterruptedException {
+    try (Stream<Path> files = Files.list(CORPUS_DIR.resolve(parser.name()))) {
       List<Path> inputs = files.toList();
       assertThat(inputs).isNotEmpty();
       for (Path input : inputs) {
-        reader.test(Files.readAllBytes(input));
+        parser.parseIgnoringExpectedErrors(Files.readAllBytes(input));
       }
     }
   }

@@ -37,28 +37,28 @@ enum FuzzedParser {
   MARKER(data -> RequirementsParserFuzzTarget.compareWithPackaging("marker", "m", data)),
   REQUIREMENT(data -> RequirementsParserFuzzTarget.compareWithPackaging("requirement", "r", data)),
   WHEEL_NAME(data -> RequirementsParserFuzzTarget.compareWithPackaging("wheel", "f", data)),
-  REQUIREMENTS(data -> RequirementsParserFuzzTarget.compareWithPip(data, Folder.PATH)),
+  REQUIREMENTS(data -> RequirementsParserFuzzTarget.compareWithPip(data, TempDirectoryHolder.PATH)),
   TOML(data -> {
     String text = new String(data, UTF_8);
     var _ = TomlTableReader.parse("file", text);
-    if (!PythonReferenceParserClient.ask("toml", text).asBoolean()) {
+    if (!PythonReferenceParserClient.parse("toml", text).asBoolean()) {
       throw new AssertionError("Python refuses it");
     }
   }),
-  UV_LOCK(data -> input("uv.lock", data)),
-  POETRY_LOCK(data -> input("poetry.lock", data)),
-  PDM_LOCK(data -> input("pdm.lock", data)),
-  PIPFILE_LOCK(data -> input("Pipfile.lock", data)),
-  PYLOCK(data -> input("pylock.toml", data)),
+  UV_LOCK(data -> parseDependencyFile("uv.lock", data)),
+  POETRY_LOCK(data -> parseDependencyFile("poetry.lock", data)),
+  PDM_LOCK(data -> parseDependencyFile("pdm.lock", data)),
+  PIPFILE_LOCK(data -> parseDependencyFile("Pipfile.lock", data)),
+  PYLOCK(data -> parseDependencyFile("pylock.toml", data)),
   PYPROJECT(data -> {
-    Path file = write("pyproject.toml", data);
+    Path file = writeTempFile("pyproject.toml", data);
     var _ = ConfigReader.readForInput(file.resolveSibling("requirements.txt"), _ -> {});
   }),
   BUILD_LOCK(data -> {
-    var _ = BuildLockReader.read("lock", new String(data, UTF_8), Folder.PATH);
+    var _ = BuildLockReader.read("lock", new String(data, UTF_8), TempDirectoryHolder.PATH);
   }),
   BUILD_RECORD(data -> {
-    var _ = BuildRecord.read(write("wheel.build.json", data));
+    var _ = BuildRecord.read(writeTempFile("wheel.build.json", data));
   }),
   METADATA(data -> {
     var _ = PackageMetadataHeaders.parse(data);
@@ -75,23 +75,24 @@ enum FuzzedParser {
   MACHINE_CODE(ElfEquivalenceFuzzTarget::read),
   INDEX_JSON(data -> IndexPageFuzzTarget.parse("application/vnd.pypi.simple.v1+json", data)),
   INDEX_HTML(data -> IndexPageFuzzTarget.parse("text/html", data)),
-  TAR(data -> ArchiveFuzzTarget.tar(data, Folder.PATH)),
-  ZIP(data -> ArchiveFuzzTarget.zip(data, Folder.PATH)),
+  TAR(data -> ArchiveFuzzTarget.tar(data, TempDirectoryHolder.PATH)),
+  ZIP(data -> ArchiveFuzzTarget.zip(data, TempDirectoryHolder.PATH)),
   WHEEL(data ->
-      ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
-  SERVER_RESULT(data -> Server.RESULTS.read(data));
+      ValidatedWheel.open(writeTempFile("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT)
+          .close()),
+  SERVER_RESULT(data -> ActionResultTargetHolder.TARGET.read(data));
 
   /// Reads, or throws what the user would be told.
   @FunctionalInterface
-  private interface Reading {
-    void read(byte[] data) throws IOException, InterruptedException, AttestationRejectedException;
+  private interface ParseFunction {
+    void parse(byte[] data) throws IOException, InterruptedException, AttestationRejectedException;
   }
 
   /// Where files lie that are to be read.
-  private static final class Folder {
-    static final Path PATH = make();
+  private static final class TempDirectoryHolder {
+    static final Path PATH = createDirectory();
 
-    private static Path make() {
+    private static Path createDirectory() {
       try {
         return Files.createTempDirectory("asaman-fuzz").toRealPath();
       } catch (IOException e) {
@@ -100,28 +101,28 @@ enum FuzzedParser {
     }
   }
 
-  private static final class Server {
-    static final ActionResultFuzzTarget RESULTS = make();
+  private static final class ActionResultTargetHolder {
+    static final ActionResultFuzzTarget TARGET = createTarget();
 
-    private static ActionResultFuzzTarget make() {
+    private static ActionResultFuzzTarget createTarget() {
       try {
-        return new ActionResultFuzzTarget(Folder.PATH);
+        return new ActionResultFuzzTarget(TempDirectoryHolder.PATH);
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
     }
   }
 
-  private final Reading reading;
+  private final ParseFunction parseFunction;
 
-  FuzzedParser(Reading reading) {
-    this.reading = reading;
+  FuzzedParser(ParseFunction parseFunction) {
+    this.parseFunction = parseFunction;
   }
 
   /// Ends with an exception only if the data was neither read rightly nor refused.
-  void test(byte[] data) throws InterruptedException {
+  void parseIgnoringExpectedErrors(byte[] data) throws InterruptedException {
     try {
-      reading.read(data);
+      parseFunction.parse(data);
     } catch (AsamanException
         | IllegalArgumentException
         | AttestationRejectedException
@@ -130,16 +131,16 @@ enum FuzzedParser {
     }
   }
 
-  private static Path write(String name, byte[] data) throws IOException {
-    return Files.write(Folder.PATH.resolve(name), data);
+  private static Path writeTempFile(String name, byte[] data) throws IOException {
+    return Files.write(TempDirectoryHolder.PATH.resolve(name), data);
   }
 
-  private static void input(String name, byte[] data) throws IOException {
+  private static void parseDependencyFile(String name, byte[] data) throws IOException {
     DependencyFileReader reader =
         new DependencyFileReader(
             Map.of(),
             () -> Map.of("python_version", "3.11"),
             GroupAndExtraSelection.BUILD_DEFAULTS);
-    var _ = reader.read(write(name, data), new ArrayList<>());
+    var _ = reader.read(writeTempFile(name, data), new ArrayList<>());
   }
 }

@@ -2,11 +2,11 @@ package org.asaman.fuzz;
 
 /// What the fuzzer calls: the reader that the system property `reader` names.
 public final class FuzzerEntryPoint {
-  private static final FuzzedParser READER = FuzzedParser.valueOf(System.getProperty("reader"));
+  private static final FuzzedParser PARSER = FuzzedParser.valueOf(System.getProperty("reader"));
 
   private FuzzerEntryPoint() {}
 
   public static void fuzzerTestOneInput(byte[] data) throws InterruptedException {
-    READER.test(data);
+    PARSER.parseIgnoringExpectedErrors(data);
   }
 }

@@ -13,28 +13,28 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// What Python makes of the same bytes: one process answers all questions.
 public final class PythonReferenceParserClient {
-  private static final Path LIBRARIES = Path.of("target/oracle/fuzz").toAbsolutePath();
-  private static final Process PYTHON = start();
-  private static final BufferedReader ANSWERS = PYTHON.inputReader(UTF_8);
+  private static final Path PYTHON_LIBRARIES_DIR = Path.of("target/oracle/fuzz").toAbsolutePath();
+  private static final Process PYTHON_PROCESS = startReferenceParser();
+  private static final BufferedReader RESPONSE_READER = PYTHON_PROCESS.inputReader(UTF_8);
 
   private PythonReferenceParserClient() {}
 
-  private static Process start() {
+  private static Process startReferenceParser() {
     try {
-      if (!Files.isDirectory(LIBRARIES.resolve("tomli"))) {
-        run(
+      if (!Files.isDirectory(PYTHON_LIBRARIES_DIR.resolve("tomli"))) {
+        startPython(
                 "-m",
                 "pip",
                 "install",
                 "-q",
                 "--target",
-                LIBRARIES.toString(),
+                PYTHON_LIBRARIES_DIR.toString(),
                 "packaging==26.3",
                 "pip==26.3",
                 "tomli==2.4.1")
             .waitFor();
       }
-      return run("src/test/python/fuzz_oracle.py");
+      return startPython("src/test/python/fuzz_oracle.py");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -42,22 +42,22 @@ public final class PythonReferenceParserClient {
     }
   }
 
-  private static Process run(String... arguments) throws IOException {
-    ProcessBuilder python = new ProcessBuilder("python3", "-X", "utf8");
-    python.command().addAll(List.of(arguments));
-    python.environment().put("PYTHONPATH", LIBRARIES.toString());
-    python.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-    return python.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+  private static Process startPython(String... arguments) throws IOException {
+    ProcessBuilder processBuilder = new ProcessBuilder("python3", "-X", "utf8");
+    processBuilder.command().addAll(List.of(arguments));
+    processBuilder.environment().put("PYTHONPATH", PYTHON_LIBRARIES_DIR.toString());
+    processBuilder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+    return processBuilder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   /// The answer to a question of one kind.
-  public static synchronized JsonNode ask(String kind, Object question) throws IOException {
+  public static synchronized JsonNode parse(String parserName, Object input) throws IOException {
     JsonMapper json = JsonMapper.shared();
-    PYTHON
+    PYTHON_PROCESS
         .outputWriter(UTF_8)
-        .append(json.writeValueAsString(List.of(kind, question)))
+        .append(json.writeValueAsString(List.of(parserName, input)))
         .append('\n')
         .flush();
-    return json.readTree(ANSWERS.readLine());
+    return json.readTree(RESPONSE_READER.readLine());
   }
 }

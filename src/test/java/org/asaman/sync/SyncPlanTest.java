@@ -34,11 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Plans for the project that a release synced: two Pythons, an extra and a published wheel.
 /// Nothing is downloaded or built.
 final class SyncPlanTest {
-  private static final String LOCK = "uv.lock.build.toml";
-  private static final String VERIFIED = "verified-uv.txt";
-  private static final String SETTINGS = "pyproject.toml";
-  private static final String WEB = "wheels/web-1.0-py3-none-any.whl";
-  private static final String TABLE =
+  private static final String BUILD_LOCK_FILE = "uv.lock.build.toml";
+  private static final String VERIFIED_FILE = "verified-uv.txt";
+  private static final String PYPROJECT_FILE = "pyproject.toml";
+  private static final String WEB_WHEEL_PATH = "wheels/web-1.0-py3-none-any.whl";
+  private static final String SYNC_SETTINGS_TOML =
       """
       [tool.asaman.sync."uv.lock"]
       python = ["3.11", "3.12"]
@@ -47,64 +47,66 @@ final class SyncPlanTest {
       build-rules = 2
       """;
 
-  @TempDir Path folder;
-  @TempDir static Path cache;
-  private final List<ProgressEvent> said = new ArrayList<>();
+  @TempDir Path projectDirectory;
+  @TempDir static Path cacheDirectory;
+  private final List<ProgressEvent> events = new ArrayList<>();
 
   @BeforeEach
-  void copySample() throws IOException {
+  void copySampleProject() throws IOException {
     org.apache.commons.io.file.PathUtils.copyDirectory(
-        Path.of("src/test/released/dfaa0efc/synced"), folder);
-    append(SETTINGS, TABLE);
+        Path.of("src/test/released/dfaa0efc/synced"), projectDirectory);
+    append(PYPROJECT_FILE, SYNC_SETTINGS_TOML);
   }
 
   private void append(String file, String text) throws IOException {
-    Files.createDirectories(folder.resolve(file).getParent());
+    Files.createDirectories(projectDirectory.resolve(file).getParent());
     Files.writeString(
-        folder.resolve(file), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        projectDirectory.resolve(file), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  private void edit(String file, String from, String to) throws IOException {
-    String text = Files.readString(folder.resolve(file));
-    assertThat(text).contains(from);
-    Files.writeString(folder.resolve(file), text.replace(from, to));
+  private void replaceInFile(String file, String oldText, String newText) throws IOException {
+    String text = Files.readString(projectDirectory.resolve(file));
+    assertThat(text).contains(oldText);
+    Files.writeString(projectDirectory.resolve(file), text.replace(oldText, newText));
   }
 
-  private SyncPreview plan(boolean locked, UnaryOperator<BuildRequest> options)
+  private SyncPreview previewSync(boolean locked, UnaryOperator<BuildRequest> customizeRequest)
       throws InterruptedException {
-    ProjectLayout project = ProjectFinder.find(folder);
-    BuildRequest build =
-        options.apply(
+    ProjectLayout project = ProjectFinder.find(projectDirectory);
+    BuildRequest request =
+        customizeRequest.apply(
             BuildRequest.of(project.input(), project.output())
                 .withPackages(project.storedChoice()));
     try (WheelBuildService service =
-        new WheelBuildService(cache, "asaman", Needed.uv(), System.getenv())) {
+        new WheelBuildService(cacheDirectory, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
           SyncRequest.of(
-              project, build, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT),
+              project, request, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT),
           service,
-          said::add);
+          events::add);
     }
   }
 
-  private SyncPreview plan() throws InterruptedException {
-    return plan(false, build -> build);
+  private SyncPreview previewSync() throws InterruptedException {
+    return previewSync(false, request -> request);
   }
 
-  private void lockedFails(String why) {
-    assertThatThrownBy(() -> plan(true, build -> build))
+  private void assertLockedSyncFails(String expectedMessage) {
+    assertThatThrownBy(() -> previewSync(true, request -> request))
         .isInstanceOfSatisfying(
             AsamanException.class,
-            e -> assertThat(String.join("\n", ProblemFormatter.lines(e.problem()))).contains(why));
+            e ->
+                assertThat(String.join("\n", ProblemFormatter.lines(e.problem())))
+                    .contains(expectedMessage));
   }
 
   private void assertNothingToDo() throws InterruptedException {
-    assertThat(plan())
-        .isEqualTo(plan(true, build -> build))
+    assertThat(previewSync())
+        .isEqualTo(previewSync(true, request -> request))
         .isEqualTo(
             new SyncPreview(
                 Optional.empty(),
-                folder.resolve(LOCK),
+                projectDirectory.resolve(BUILD_LOCK_FILE),
                 List.of(),
                 Optional.empty(),
                 List.of("closed==1.0", "driver==1.0", "old==1.0", "web==1.0"),
@@ -118,28 +120,28 @@ final class SyncPlanTest {
   }
 
   @Test
-  void anUnchangedProjectKeepsEverything() throws Exception {
+  void keepsAllWheelsWhenProjectIsUnchanged() throws Exception {
     assertNothingToDo();
-    assertThat(said).isEmpty();
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void reorderedPythonsKeepTheOrderOfTheLock() throws Exception {
-    edit(SETTINGS, "[\"3.11\", \"3.12\"]", "[\"3.12\", \"3.11\"]");
+  void ignoresOrderOfPythonVersionsInSettings() throws Exception {
+    replaceInFile(PYPROJECT_FILE, "[\"3.11\", \"3.12\"]", "[\"3.12\", \"3.11\"]");
     assertNothingToDo();
   }
 
   @Test
-  void aProjectWithoutATableKeepsItsFilesAndGetsOneWarningWithTheTable() throws Exception {
-    edit(SETTINGS, TABLE, "");
-    plan();
-    assertThat(said).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
-    assertThat(said).hasSize(1);
-    assertThat(((ProgressEvent.Warning) said.getFirst()).message().hints())
+  void warnsOnceAndSuggestsTomlWhenSyncSettingsAreMissing() throws Exception {
+    replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
+    previewSync();
+    assertThat(events).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
+    assertThat(events).hasSize(1);
+    assertThat(((ProgressEvent.Warning) events.getFirst()).message().hints())
         .singleElement()
         .isInstanceOfSatisfying(
             Hint.Snippet.class,
-            snippet -> assertThat(snippet.lines()).isEqualTo(TABLE.lines().toList()));
+            snippet -> assertThat(snippet.lines()).isEqualTo(SYNC_SETTINGS_TOML.lines().toList()));
     assertNothingToDo();
   }
 
@@ -152,18 +154,19 @@ final class SyncPlanTest {
           ["closed"]      | ["closed:linux-arm64"]                           | is no platform
           build-rules = 2 | platform = "linux-aarch64"~hermetic = false      | only hermetic builds
           """)
-  void aPlatformThatCannotBeBuiltIsRefused(String from, String to, String why) throws Exception {
-    edit(SETTINGS, from, to.replace('~', '\n'));
-    assertThatThrownBy(this::plan).hasMessageContaining(why);
+  void rejectsUnsupportedTargetPlatform(String oldText, String newText, String expectedMessage)
+      throws Exception {
+    replaceInFile(PYPROJECT_FILE, oldText, newText.replace('~', '\n'));
+    assertThatThrownBy(this::previewSync).hasMessageContaining(expectedMessage);
   }
 
   @Test
-  void aLockWhoseTableIsGoneChoosesNothing() throws Exception {
-    edit(SETTINGS, TABLE, "");
-    edit(LOCK, "asaman sync", LockfileCreatorCommand.SYNC.toString());
+  void doesNotRestoreDeletedSyncSettingsFromLockFile() throws Exception {
+    replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
+    replaceInFile(BUILD_LOCK_FILE, "asaman sync", LockfileCreatorCommand.SYNC.toString());
     append(".python-version", "3.12\n");
-    assertThat(plan().keep()).doesNotContain("closed==1.0", "driver==1.0", "old==1.0");
-    lockedFails(SETTINGS);
+    assertThat(previewSync().keep()).doesNotContain("closed==1.0", "driver==1.0", "old==1.0");
+    assertLockedSyncFails(PYPROJECT_FILE);
   }
 
   @ParameterizedTest
@@ -181,33 +184,33 @@ final class SyncPlanTest {
           build-rules = 2          | build-rules = 1       | build rules 1
           build-rules = 2          | build-deps = "source" | with build tools from source
           """)
-  void aLockThatContradictsTheSettingsIsOutdated(String from, String to, String why)
-      throws Exception {
-    edit(SETTINGS, from, to);
-    assertThat(plan().settings()).isEmpty();
-    lockedFails(why);
+  void failsLockedSyncWhenLockFileContradictsSettings(
+      String oldText, String newText, String expectedMessage) throws Exception {
+    replaceInFile(PYPROJECT_FILE, oldText, newText);
+    assertThat(previewSync().settings()).isEmpty();
+    assertLockedSyncFails(expectedMessage);
   }
 
   @Test
-  void theVersionOfPythonThatALockClaimsSelectsNothing() throws Exception {
-    edit("uv.lock", "python_full_version < '3.12'", "python_full_version < '3.11.3'");
-    edit(SETTINGS, "python_version < '3.12'", "python_full_version < '3.11.3'");
-    edit(LOCK, "version = \"3.11.17\"", "version = \"3.11.2\"");
-    lockedFails("old 1.0 is locked");
-    edit(SETTINGS, "[\"3.11\"", "[\"3.11.2\"");
+  void ignoresPythonVersionInLockFileWhenEvaluatingMarkers() throws Exception {
+    replaceInFile("uv.lock", "python_full_version < '3.12'", "python_full_version < '3.11.3'");
+    replaceInFile(PYPROJECT_FILE, "python_version < '3.12'", "python_full_version < '3.11.3'");
+    replaceInFile(BUILD_LOCK_FILE, "version = \"3.11.17\"", "version = \"3.11.2\"");
+    assertLockedSyncFails("old 1.0 is locked");
+    replaceInFile(PYPROJECT_FILE, "[\"3.11\"", "[\"3.11.2\"");
     assertNothingToDo();
   }
 
   @Test
-  void theStyleOfALockChangesNothing() throws Exception {
-    edit(LOCK, " = ", "   =\t");
+  void ignoresWhitespaceChangesInLockFile() throws Exception {
+    replaceInFile(BUILD_LOCK_FILE, " = ", "   =\t");
     assertNothingToDo();
   }
 
   @Test
-  void anOptionChangesOnlyItsKey() throws Exception {
+  void updatesOnlyPythonSettingWhenPythonOptionIsGiven() throws Exception {
     assertThat(
-            plan(false, build -> build.withPythons(List.of("3.13", "3.12")))
+            previewSync(false, request -> request.withPythons(List.of("3.13", "3.12")))
                 .settings()
                 .orElseThrow()
                 .edits()
@@ -217,56 +220,58 @@ final class SyncPlanTest {
   }
 
   @Test
-  void withLockedAnOptionPicksAPythonAndAddsNone() throws Exception {
-    assertThat(plan(true, build -> build.withPythons(List.of("3.12")))).isEqualTo(plan());
-    assertThatThrownBy(() -> plan(true, build -> build.withPythons(List.of("3.13"))))
-        .hasMessageContaining(SETTINGS);
+  void allowsOnlyConfiguredPythonVersionsInLockedSync() throws Exception {
+    assertThat(previewSync(true, request -> request.withPythons(List.of("3.12"))))
+        .isEqualTo(previewSync());
+    assertThatThrownBy(() -> previewSync(true, request -> request.withPythons(List.of("3.13"))))
+        .hasMessageContaining(PYPROJECT_FILE);
   }
 
   @Test
-  void aMissingWheelIsBuiltOrFetched() throws Exception {
-    Files.delete(folder.resolve(WEB));
-    Files.delete(folder.resolve(WEB.replace("web", "closed")));
-    SyncPreview plan = plan();
-    assertThat(List.of(plan.lock(), plan.build(), plan.published()))
+  void buildsOrDownloadsMissingWheels() throws Exception {
+    Files.delete(projectDirectory.resolve(WEB_WHEEL_PATH));
+    Files.delete(projectDirectory.resolve(WEB_WHEEL_PATH.replace("web", "closed")));
+    SyncPreview preview = previewSync();
+    assertThat(List.of(preview.lock(), preview.build(), preview.published()))
         .containsExactly(List.of(), List.of("web==1.0"), List.of("closed==1.0"));
   }
 
   @Test
-  void aChangedWheelIsNotKept() throws Exception {
-    append(WEB, "x");
-    assertThat(plan().build()).containsExactly("web==1.0");
+  void rebuildsWheelThatWasModifiedOnDisk() throws Exception {
+    append(WEB_WHEEL_PATH, "x");
+    assertThat(previewSync().build()).containsExactly("web==1.0");
   }
 
   @Test
-  void aNewSettingRebuildsItsPackage() throws Exception {
-    append(SETTINGS, "[tool.asaman.packages.web]\nenvironment = { MODE = 'small' }\n");
-    assertThat(plan().build()).containsExactly("web==1.0");
-    lockedFails("web 1.0 has different settings");
+  void rebuildsPackageWhoseBuildSettingsChanged() throws Exception {
+    append(PYPROJECT_FILE, "[tool.asaman.packages.web]\nenvironment = { MODE = 'small' }\n");
+    assertThat(previewSync().build()).containsExactly("web==1.0");
+    assertLockedSyncFails("web 1.0 has different settings");
   }
 
   @Test
-  void aPatchForAPublishedWheelIsAnError() throws Exception {
+  void rejectsPatchForOnlyBinaryPackage() throws Exception {
     append("fix.patch", "");
-    append(SETTINGS, "[tool.asaman.packages.closed]\npatches = ['fix.patch']\n");
-    assertThatThrownBy(this::plan).hasMessageContaining("has a patch for closed");
+    append(PYPROJECT_FILE, "[tool.asaman.packages.closed]\npatches = ['fix.patch']\n");
+    assertThatThrownBy(this::previewSync).hasMessageContaining("has a patch for closed");
   }
 
   @Test
-  void onlyAWheelThatAsamanWroteIsRemoved() throws Exception {
-    Path driver = folder.resolve(WEB.replace("web", "driver"));
-    edit(SETTINGS, "extras = [\"db\"]", "");
+  void removesUnusedWheelOnlyIfWrittenByAsaman() throws Exception {
+    Path driverWheel = projectDirectory.resolve(WEB_WHEEL_PATH.replace("web", "driver"));
+    replaceInFile(PYPROJECT_FILE, "extras = [\"db\"]", "");
     append("wheels/supplied-1-py3-none-any.whl", "x");
-    assertThat(plan().remove()).containsExactly(driver);
-    append(driver.toString(), "patched");
-    assertThat(plan().remove()).isEmpty();
+    assertThat(previewSync().remove()).containsExactly(driverWheel);
+    append(driverWheel.toString(), "patched");
+    assertThat(previewSync().remove()).isEmpty();
   }
 
   @Test
-  void aWheelOfAnotherInputStays() throws Exception {
-    edit(SETTINGS, "extras = [\"db\"]", "");
-    Files.copy(folder.resolve(VERIFIED), folder.resolve("verified-other.txt"));
-    assertThat(plan().remove()).isEmpty();
+  void keepsWheelListedInAnotherRequirementsFile() throws Exception {
+    replaceInFile(PYPROJECT_FILE, "extras = [\"db\"]", "");
+    Files.copy(
+        projectDirectory.resolve(VERIFIED_FILE), projectDirectory.resolve("verified-other.txt"));
+    assertThat(previewSync().remove()).isEmpty();
   }
 
   @ParameterizedTest
@@ -281,84 +286,87 @@ final class SyncPlanTest {
           "web",     | "web>0",        | requires of web
           "web",     | ''              | has web, which pyproject.toml no longer requires
           """)
-  void lockedFailsIfTheApplicationsLockIsOutdated(String from, String to, String why)
+  void failsLockedSyncWhenUvLockIsOutdated(String oldText, String newText, String expectedMessage)
       throws Exception {
-    edit(SETTINGS, from, to);
-    lockedFails(why);
+    replaceInFile(PYPROJECT_FILE, oldText, newText);
+    assertLockedSyncFails(expectedMessage);
   }
 
   @Test
-  void theSealOfAWheelNeverChanges() throws Exception {
-    Files.delete(folder.resolve(WEB + ".build.json"));
-    assertThat(plan().build()).containsExactly("web==1.0");
+  void reusesWheelWithChecksumWrittenByEarlierAsamanVersion() throws Exception {
+    Files.delete(projectDirectory.resolve(WEB_WHEEL_PATH + ".build.json"));
+    assertThat(previewSync().build()).containsExactly("web==1.0");
 
     String note =
         "$0    # wheel: web-1.0-py3-none-any.whl %d 28d609f999037cb9\n"
-            .formatted(Files.size(folder.resolve(WEB)));
+            .formatted(Files.size(projectDirectory.resolve(WEB_WHEEL_PATH)));
     Files.writeString(
-        folder.resolve(VERIFIED),
-        Files.readString(folder.resolve(VERIFIED)).replaceFirst("web==.*\n.*\n.*inputs.*\n", note));
+        projectDirectory.resolve(VERIFIED_FILE),
+        Files.readString(projectDirectory.resolve(VERIFIED_FILE))
+            .replaceFirst("web==.*\n.*\n.*inputs.*\n", note));
 
-    assertThat(plan().build()).isEmpty();
+    assertThat(previewSync().build()).isEmpty();
   }
 
   @Test
-  void aConditionThatUvIgnoresDoesNotOutdateIt() throws Exception {
-    edit(SETTINGS, "\"web\",", "\"web; python_version < '<3.10'\",");
+  void ignoresInvalidMarkerWhenCheckingUvLockIsCurrent() throws Exception {
+    replaceInFile(PYPROJECT_FILE, "\"web\",", "\"web; python_version < '<3.10'\",");
     assertNothingToDo();
   }
 
   @Test
-  void theTablesOfAnotherToolDoNotOutdateIt() throws Exception {
+  void ignoresPoetryAndPdmSettingsWhenCheckingUvLockIsCurrent() throws Exception {
     append(
-        SETTINGS,
+        PYPROJECT_FILE,
         "[tool.poetry.group.dev.dependencies]\nblack = '*'\n[tool.pdm.dev-dependencies]\ntest = ['pytest']\n");
     assertNothingToDo();
   }
 
   @Test
-  void generatedFilesThatPoseAsANearerProjectDoNotTakeTheFolder() throws Exception {
-    append(SETTINGS, "output = 'vendor/wheels'\n");
+  void ignoresGeneratedFilesWhenFindingProjectOfWheelDirectory() throws Exception {
+    append(PYPROJECT_FILE, "output = 'vendor/wheels'\n");
     append("vendor/verified-requirements.txt", "");
-    assertThat(SyncOutputFolder.find(folder.resolve("vendor/wheels")).getFirst().root())
-        .isEqualTo(folder);
+    assertThat(SyncOutputFolder.find(projectDirectory.resolve("vendor/wheels")).getFirst().root())
+        .isEqualTo(projectDirectory);
   }
 
   @Test
-  void aDamagedLockBesideTheFolderDoesNotHideItsTable() throws Exception {
-    append(SETTINGS, "output = 'vendor/python'\n");
+  void findsProjectOfWheelDirectoryDespiteCorruptLockFile() throws Exception {
+    append(PYPROJECT_FILE, "output = 'vendor/python'\n");
     append("vendor/verified-x.txt", "");
     append("vendor/verified-x.build.toml", "# options = ['--nonsense']\n");
-    assertThat(SyncOutputFolder.find(folder.resolve("vendor/python")).getFirst().projects())
+    assertThat(
+            SyncOutputFolder.find(projectDirectory.resolve("vendor/python")).getFirst().projects())
         .hasSize(1);
   }
 
   @Test
-  void aProjectIsFoundFromAFolderAboveIt() throws Exception {
+  void findsNestedProjectFromTopLevelWheelDirectory() throws Exception {
     append("all/services/api/deploy/prod.txt", "");
     append("all/services/api/asaman.toml", "[sync.'deploy/prod.txt']\noutput = '../../wheels'\n");
-    assertThat(SyncOutputFolder.find(folder.resolve("all/wheels")).getFirst().root())
-        .isEqualTo(folder.resolve("all/services/api"));
+    assertThat(SyncOutputFolder.find(projectDirectory.resolve("all/wheels")).getFirst().root())
+        .isEqualTo(projectDirectory.resolve("all/services/api"));
   }
 
   @Test
-  void theFoldersOfOtherTablesAreProvedToo() throws Exception {
+  void findsAllWheelDirectoriesConfiguredInProject() throws Exception {
     append("dev.txt", "");
-    append(SETTINGS, "[tool.asaman.sync.'dev.txt']\noutput = 'wheels-dev'\n");
-    assertThat(SyncOutputFolder.find(folder.resolve("wheels")))
+    append(PYPROJECT_FILE, "[tool.asaman.sync.'dev.txt']\noutput = 'wheels-dev'\n");
+    assertThat(SyncOutputFolder.find(projectDirectory.resolve("wheels")))
         .map(SyncOutputFolder::folder)
-        .containsExactly(folder.resolve("wheels"), folder.resolve("wheels-dev"));
+        .containsExactly(
+            projectDirectory.resolve("wheels"), projectDirectory.resolve("wheels-dev"));
   }
 
   @Test
-  void lockedComparesAVerifiedFileByItsContentAndAPlainSyncRewritesIt() throws Exception {
-    edit(VERIFIED, "# Written", "\uFEFF# Written");
-    edit(VERIFIED, "\n", "\r\n");
+  void rewritesReformattedRequirementsFileUnlessSyncIsLocked() throws Exception {
+    replaceInFile(VERIFIED_FILE, "# Written", "\uFEFF# Written");
+    replaceInFile(VERIFIED_FILE, "\n", "\r\n");
     assertNothingToDo();
-    edit(VERIFIED, "# Written", "\n# checked by Åsa\n# Written");
-    edit(VERIFIED, "web==1.0 \\\r\n", "  web == 1.0");
-    assertThat(plan(true, build -> build).verifiedFile()).isEmpty();
-    assertThat(plan().verifiedFile()).contains(folder.resolve(VERIFIED));
+    replaceInFile(VERIFIED_FILE, "# Written", "\n# checked by Åsa\n# Written");
+    replaceInFile(VERIFIED_FILE, "web==1.0 \\\r\n", "  web == 1.0");
+    assertThat(previewSync(true, request -> request).verifiedFile()).isEmpty();
+    assertThat(previewSync().verifiedFile()).contains(projectDirectory.resolve(VERIFIED_FILE));
   }
 
   @ParameterizedTest
@@ -373,22 +381,22 @@ final class SyncPlanTest {
         "# Å-f more",
         "-r verified-uv.txt"
       })
-  void aVerifiedFileThatCouldSayMoreIsOutdated(String line) throws Exception {
-    append(VERIFIED, line + "\n");
-    lockedFails(VERIFIED);
+  void failsLockedSyncWhenRequirementsFileHasInjectedLine(String line) throws Exception {
+    append(VERIFIED_FILE, line + "\n");
+    assertLockedSyncFails(VERIFIED_FILE);
   }
 
   @Test
-  void theProjectIsFoundFromASubfolderButNotFromAnotherProject() throws Exception {
+  void findsProjectFromSubdirectoryButNotFromNestedProject() throws Exception {
     append("tests/unit/test.py", "");
     append("other/pyproject.toml", "[project]\nname = 'other'\n");
-    assertThat(ProjectFinder.find(folder.resolve("tests/unit")).output())
-        .isEqualTo(folder.resolve("wheels"));
-    assertThatThrownBy(() -> ProjectFinder.find(folder.resolve("other")))
+    assertThat(ProjectFinder.find(projectDirectory.resolve("tests/unit")).output())
+        .isEqualTo(projectDirectory.resolve("wheels"));
+    assertThatThrownBy(() -> ProjectFinder.find(projectDirectory.resolve("other")))
         .hasMessageContaining("no lock");
-    append(SETTINGS, "[tool.uv.workspace]\nmembers = ['other']\n");
-    assertThat(ProjectFinder.find(folder.resolve("other")).input())
-        .isEqualTo(folder.resolve("uv.lock"));
+    append(PYPROJECT_FILE, "[tool.uv.workspace]\nmembers = ['other']\n");
+    assertThat(ProjectFinder.find(projectDirectory.resolve("other")).input())
+        .isEqualTo(projectDirectory.resolve("uv.lock"));
   }
 
   @ParameterizedTest
@@ -397,33 +405,35 @@ final class SyncPlanTest {
     "deploy/prod.txt,''",
     "services/api/requirements.txt,services/api"
   })
-  void theRootHoldsTheSettingsAndTheWheels(String input, String root) throws Exception {
+  void placesSettingsAndWheelDirectoryInProjectRoot(String input, String root) throws Exception {
     append(input, "");
-    ProjectLayout project = ProjectLayout.of(folder.resolve(input));
+    ProjectLayout project = ProjectLayout.of(projectDirectory.resolve(input));
     assertThat(
             List.of(
                 project.root(),
                 project.output().getParent(),
                 Path.of(project.settings().file()).getParent()))
-        .containsOnly(folder.resolve(root));
+        .containsOnly(projectDirectory.resolve(root));
   }
 
   @Test
-  void aNewFileDoesNotBecomeTheInput() throws Exception {
+  void keepsUsingUvLockWhenSimilarlyNamedFileIsAdded() throws Exception {
     append("uv.lock.txt", "");
     assertNothingToDo();
-    edit(SETTINGS, TABLE, "");
+    replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
     assertNothingToDo();
-    assertThatThrownBy(ProjectLayout.of(folder.resolve("uv.lock.txt"))::requireOwnFiles)
+    assertThatThrownBy(ProjectLayout.of(projectDirectory.resolve("uv.lock.txt"))::requireOwnFiles)
         .hasMessageContaining("would share");
   }
 
   @Test
-  void aToolsLockBeatsAnExportWithoutHashes() throws Exception {
+  void prefersPipfileLockToRequirementsFileWithoutHashes() throws Exception {
     append("app/Pipfile.lock", "{}");
     append("app/requirements.txt", "web==1.0");
-    assertThat(ProjectFinder.find(folder.resolve("app")).input()).hasFileName("Pipfile.lock");
+    assertThat(ProjectFinder.find(projectDirectory.resolve("app")).input())
+        .hasFileName("Pipfile.lock");
     append("app/requirements.txt", " --hash=sha256:0");
-    assertThat(ProjectFinder.find(folder.resolve("app")).input()).hasFileName("requirements.txt");
+    assertThat(ProjectFinder.find(projectDirectory.resolve("app")).input())
+        .hasFileName("requirements.txt");
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class SyncReportCodecTest {
   @Test
-  void preservesValuesThatContainSeparators() {
+  void roundTripsReportValuesThatContainSeparators() {
     SyncReport report =
         new SyncReport(
             new TreeMap<>(Map.of(Origin.BUILT, 1, Origin.KEPT, 20)),
@@ -33,14 +33,14 @@ final class SyncReportCodecTest {
   }
 
   @Test
-  void preservesAnEmptyReport() {
+  void roundTripsEmptyReport() {
     SyncReport report =
         new SyncReport(new TreeMap<>(), List.of(), List.of(), List.of(), Optional.empty());
     assertThat(SyncReportCodec.parse(SyncReportCodec.serialize(report))).contains(report);
   }
 
   @Test
-  void rejectsOldAndMalformedEntries() {
+  void rejectsLegacyOrMalformedReportText() {
     for (String text :
         List.of(
             "",

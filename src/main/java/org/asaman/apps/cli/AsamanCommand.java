@@ -25,8 +25,8 @@ import picocli.CommandLine.Command;
 final class AsamanCommand extends ProgramCommand {
   @Override
   public Integer call() {
-    CommandLine whole = CommandLineRunner.asaman(console);
-    console.lines(new CommandHelpFormatter(whole.getCommandSpec(), false).toString());
+    CommandLine rootCommand = CommandLineRunner.createAsamanCommandLine(console);
+    console.printLines(new CommandHelpFormatter(rootCommand.getCommandSpec(), false).toString());
     return ExitCode.OK;
   }
 }

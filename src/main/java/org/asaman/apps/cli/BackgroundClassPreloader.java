@@ -13,15 +13,15 @@ final class BackgroundClassPreloader implements AutoCloseable {
           .name("preload")
           .uncaughtExceptionHandler(
               (_, _) -> {}) // the command meets the same failure, and reports it
-          .unstarted(BackgroundClassPreloader::load);
+          .unstarted(BackgroundClassPreloader::initializeLibraries);
 
-  BackgroundClassPreloader(boolean needed) {
-    if (needed) {
+  BackgroundClassPreloader(boolean enabled) {
+    if (enabled) {
       thread.start();
     }
   }
 
-  private static void load() {
+  private static void initializeLibraries() {
     var _ = JsonMapper.shared().readTree("{\"a\": [1, \"b\", true]}");
     var _ = Digest.ofUtf8(UUID.randomUUID().toString());
     var _ = TomlTableReader.parse("", "");

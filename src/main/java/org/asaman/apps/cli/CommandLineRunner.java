@@ -57,10 +57,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /// Runs a command line and says how it ended: here alone are failures printed and become exit
 /// codes.
 public final class CommandLineRunner implements LegacyCommandForwarder {
-  private static final String HELP_ALL = "--help-all";
+  private static final String HELP_ALL_OPTION = "--help-all";
 
   /// What `asaman` itself takes; other options without a command are those of `asaman build`.
-  private static final Set<String> OWN = Set.of("-h", "--help", HELP_ALL, "-V", "--version");
+  private static final Set<String> TOP_LEVEL_OPTIONS =
+      Set.of("-h", "--help", HELP_ALL_OPTION, "-V", "--version");
 
   /// In the order of the help.
   private static final Map<String, Supplier<ProgramCommand>> SUBCOMMANDS = new LinkedHashMap<>();
@@ -84,7 +85,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
   }
 
   /// What people type who know pip, uv or build, and what does that here.
-  private static final Map<String, String> MEANT =
+  private static final Map<String, String> SUGGESTED_REPLACEMENTS =
       Map.ofEntries(
           Map.entry("install", "asaman sync"),
           Map.entry("wheel", "asaman build"),
@@ -122,86 +123,103 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
               "--require-hashes",
               "nothing instead: hashes are required unless you give --no-hash"));
 
-  private final String name;
+  private final String programName;
   private final Console console;
 
-  CommandLineRunner(String name, Console console) {
-    this.name = name;
+  CommandLineRunner(String programName, Console console) {
+    this.programName = programName;
     this.console = console;
   }
 
   @Override
-  public Stream<CommandLine> commands() {
-    CommandLine asaman = asaman(console);
+  public Stream<CommandLine> listCommands() {
+    CommandLine rootCommand = createAsamanCommandLine(console);
     return Stream.concat(
-        Stream.of(asaman, generate(console)), asaman.getSubcommands().values().stream());
+        Stream.of(rootCommand, createGenerateCommandLine(console)),
+        rootCommand.getSubcommands().values().stream());
   }
 
   @Override
   public int run(String... args) {
-    List<String> words = new ArrayList<>(List.of(args));
-    boolean generates = name.equals("asaman-generate");
-    if (!generates
-        && !words.isEmpty()
-        && words.getFirst().startsWith("-")
-        && !OWN.contains(words.getFirst())) {
-      words.addFirst("build");
+    List<String> arguments = new ArrayList<>(List.of(args));
+    boolean isGenerateProgram = programName.equals("asaman-generate");
+    if (!isGenerateProgram
+        && !arguments.isEmpty()
+        && arguments.getFirst().startsWith("-")
+        && !TOP_LEVEL_OPTIONS.contains(arguments.getFirst())) {
+      arguments.addFirst("build");
     }
-    if (!generates && !words.isEmpty() && words.getFirst().equals("help")) {
-      words.removeFirst();
-      words.add("--help");
+    if (!isGenerateProgram && !arguments.isEmpty() && arguments.getFirst().equals("help")) {
+      arguments.removeFirst();
+      arguments.add("--help");
     }
     int exitCode = ExitCode.OK;
-    for (List<String> line :
-        generates ? List.of(words) : LegacyCommandTranslator.translate(words, console)) {
+    for (List<String> translatedArguments :
+        isGenerateProgram
+            ? List.of(arguments)
+            : LegacyCommandTranslator.translate(arguments, console)) {
       if (exitCode <= ExitCode.FAILED) {
         exitCode =
             Math.max(
-                exitCode, FileAccessTracker.run(() -> execute(new ArrayList<>(line), generates)));
+                exitCode,
+                FileAccessTracker.run(
+                    () -> execute(new ArrayList<>(translatedArguments), isGenerateProgram)));
       }
     }
     return exitCode;
   }
 
-  private int execute(List<String> words, boolean generates) {
+  private int execute(List<String> arguments, boolean isGenerateProgram) {
     CommandLine commandLine;
     try (BackgroundClassPreloader _ =
-        new BackgroundClassPreloader(!words.isEmpty() && Collections.disjoint(words, OWN))) {
+        new BackgroundClassPreloader(
+            !arguments.isEmpty() && Collections.disjoint(arguments, TOP_LEVEL_OPTIONS))) {
       commandLine =
-          generates ? generate(console) : asaman(console, words.stream().limit(1).toList());
-      showHelp(commandLine, words.contains(HELP_ALL));
-      commandLine.setParameterExceptionHandler((e, _) -> usage(e));
-      commandLine.setExecutionExceptionHandler((e, _, _) -> failure(e));
-      words.addAll(Math.min(1, words.size()), settings(commandLine, words));
+          isGenerateProgram
+              ? createGenerateCommandLine(console)
+              : createAsamanCommandLine(console, arguments.stream().limit(1).toList());
+      installHelpFormatter(commandLine, arguments.contains(HELP_ALL_OPTION));
+      commandLine.setParameterExceptionHandler((e, _) -> reportUsageError(e));
+      commandLine.setExecutionExceptionHandler((e, _, _) -> reportFailure(e));
+      arguments.addAll(
+          Math.min(1, arguments.size()), readOptionsFromSettings(commandLine, arguments));
     } catch (AsamanException e) {
-      return failure(e);
+      return reportFailure(e);
     }
-    return console.execute(commandLine, words.toArray(String[]::new));
+    return console.execute(commandLine, arguments.toArray(String[]::new));
   }
 
   /// The options that the project sets and the command line does not.
-  private static List<String> settings(CommandLine commandLine, List<String> words) {
+  private static List<String> readOptionsFromSettings(
+      CommandLine commandLine, List<String> arguments) {
     try {
-      ParseResult parsed = commandLine.parseArgs(words.toArray(String[]::new));
-      ParseResult own = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
-      CommandSpec command = own.commandSpec();
-      if (own.isUsageHelpRequested() || !(command.userObject() instanceof ProgramCommand program)) {
+      ParseResult parseResult = commandLine.parseArgs(arguments.toArray(String[]::new));
+      ParseResult commandParseResult =
+          parseResult.hasSubcommand() ? parseResult.subcommand() : parseResult;
+      CommandSpec command = commandParseResult.commandSpec();
+      if (commandParseResult.isUsageHelpRequested()
+          || !(command.userObject() instanceof ProgramCommand programCommand)) {
         return List.of();
       }
-      return program.defaults().stream()
-          .filter(word -> {
-            OptionSpec option = command.findOption(word.replaceFirst("=.*", ""));
-            boolean ofOther =
-                (word.startsWith("--output=")
-                        && !(program instanceof BuildCommand build && !build.release))
+      return programCommand.readDefaultArguments().stream()
+          .filter(argument -> {
+            OptionSpec option = command.findOption(argument.replaceFirst("=.*", ""));
+            boolean isForOtherCommand =
+                (argument.startsWith("--output=")
+                        && !(programCommand instanceof BuildCommand build && !build.release))
                     // That setting is for builds: this command is there to renew the lock.
-                    || (word.equals("--locked") && program instanceof SyncCommand)
+                    || (argument.equals("--locked") && programCommand instanceof SyncCommand)
                     // The date of the project's own builds says nothing about published wheels.
-                    || (word.startsWith("--exclude-newer=") && command.findOption("--sde") == null);
+                    || (argument.startsWith("--exclude-newer=")
+                        && command.findOption("--sde") == null);
             // A project that is being verified must not choose the compilers that prove it.
-            boolean unsafe =
-                word.startsWith("--toolchain-mirror=") && command.findOption("--toolchain") == null;
-            return option != null && !own.hasMatchedOption(option) && !ofOther && !unsafe;
+            boolean isUnsafe =
+                argument.startsWith("--toolchain-mirror=")
+                    && command.findOption("--toolchain") == null;
+            return option != null
+                && !commandParseResult.hasMatchedOption(option)
+                && !isForOtherCommand
+                && !isUnsafe;
           })
           .toList();
     } catch (CommandLine.ParameterException _) {
@@ -209,76 +227,84 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     }
   }
 
-  private static void showHelp(CommandLine commandLine, boolean all) {
+  private static void installHelpFormatter(CommandLine commandLine, boolean showAllOptions) {
     commandLine.setHelpSectionKeys(List.of("help"));
     commandLine.setHelpSectionMap(
-        Map.of("help", help -> new CommandHelpFormatter(help.commandSpec(), all).toString()));
+        Map.of(
+            "help",
+            help -> new CommandHelpFormatter(help.commandSpec(), showAllOptions).toString()));
   }
 
   /// With all subcommands, as help and completion need it.
-  static CommandLine asaman(Console console) {
-    return asaman(console, SUBCOMMANDS.keySet());
+  static CommandLine createAsamanCommandLine(Console console) {
+    return createAsamanCommandLine(console, SUBCOMMANDS.keySet());
   }
 
   /// Reading the options of one command takes some milliseconds: only the one that is named is
   /// made, or all where none is.
-  private static CommandLine asaman(Console console, Collection<String> words) {
-    CommandLine commandLine = new AsamanCommand().in(console);
-    LegacyCommandTranslator.COMMANDS.forEach((subcommand, make) -> {
-      if (words.contains(subcommand)) {
-        commandLine.addSubcommand(make.apply(new CommandLineRunner("asaman", console)).in(console));
+  private static CommandLine createAsamanCommandLine(
+      Console console, Collection<String> arguments) {
+    CommandLine commandLine = new AsamanCommand().createCommandLine(console);
+    LegacyCommandTranslator.LEGACY_COMMANDS.forEach((subcommand, factory) -> {
+      if (arguments.contains(subcommand)) {
+        commandLine.addSubcommand(
+            factory.apply(new CommandLineRunner("asaman", console)).createCommandLine(console));
       }
     });
-    boolean all = Collections.disjoint(words, SUBCOMMANDS.keySet());
-    SUBCOMMANDS.forEach((subcommand, make) -> {
-      if (all || words.contains(subcommand)) {
-        commandLine.addSubcommand(make.get().in(console));
+    boolean needsAllSubcommands = Collections.disjoint(arguments, SUBCOMMANDS.keySet());
+    SUBCOMMANDS.forEach((subcommand, factory) -> {
+      if (needsAllSubcommands || arguments.contains(subcommand)) {
+        commandLine.addSubcommand(factory.get().createCommandLine(console));
       }
     });
-    return styled(commandLine);
+    return addStandardOptionsAndExitCodes(commandLine);
   }
 
-  static CommandLine generate(Console console) {
-    return styled(new GenerateCommand().in(console));
+  static CommandLine createGenerateCommandLine(Console console) {
+    return addStandardOptionsAndExitCodes(new GenerateCommand().createCommandLine(console));
   }
 
-  private static CommandLine styled(CommandLine commandLine) {
+  private static CommandLine addStandardOptionsAndExitCodes(CommandLine commandLine) {
     CommandSpec command = commandLine.getCommandSpec();
     if (command.parent() == null) {
       command
-          .versionProvider(() -> new String[] {AsamanVersion.text()})
+          .versionProvider(() -> new String[] {AsamanVersion.nameAndVersion()})
           .addOption(
               OptionSpec.builder("-V", "--version")
                   .versionHelp(true)
-                  .order(CommandHelpFormatter.GENERAL)
+                  .order(CommandHelpFormatter.GENERAL_SECTION)
                   .description("Show the version.")
                   .build());
     }
     command.addOption(
         OptionSpec.builder("-h", "--help")
             .usageHelp(true)
-            .order(CommandHelpFormatter.GENERAL)
+            .order(CommandHelpFormatter.GENERAL_SECTION)
             .description("Show this help.")
             .build());
     command.addOption(
-        OptionSpec.builder(HELP_ALL)
+        OptionSpec.builder(HELP_ALL_OPTION)
             .usageHelp(true)
-            .order(CommandHelpFormatter.GENERAL)
+            .order(CommandHelpFormatter.GENERAL_SECTION)
             .hidden(
                 command.options().stream()
-                    .noneMatch(option -> option.order() >= CommandHelpFormatter.RARE))
+                    .noneMatch(option -> option.order() >= CommandHelpFormatter.ADVANCED_SECTION))
             .description("Show all options.")
             .build());
-    Map<String, String> codes = new LinkedHashMap<>(command.usageMessage().exitCodeList());
-    codes.put("2", "wrong usage or unreadable input");
-    codes.put("70", "a bug in asaman; the message names a file for your report");
-    codes.put("130", "stopped by Ctrl-C (143: by SIGTERM)");
-    command.usageMessage().exitCodeList(codes);
-    commandLine.getSubcommands().values().forEach(CommandLineRunner::styled);
+    Map<String, String> exitCodeDescriptions =
+        new LinkedHashMap<>(command.usageMessage().exitCodeList());
+    exitCodeDescriptions.put("2", "wrong usage or unreadable input");
+    exitCodeDescriptions.put("70", "a bug in asaman; the message names a file for your report");
+    exitCodeDescriptions.put("130", "stopped by Ctrl-C (143: by SIGTERM)");
+    command.usageMessage().exitCodeList(exitCodeDescriptions);
+    commandLine
+        .getSubcommands()
+        .values()
+        .forEach(CommandLineRunner::addStandardOptionsAndExitCodes);
     return commandLine.setCaseInsensitiveEnumValuesAllowed(true);
   }
 
-  private int usage(CommandLine.ParameterException e) {
+  private int reportUsageError(CommandLine.ParameterException e) {
     Hint hint = Hint.of("see " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
     String message =
         String.valueOf(e.getMessage())
@@ -287,71 +313,78 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
             .orElse("wrong usage")
             .replaceFirst("is not an? (int|long)$", "is not a whole number");
     console.problem(
-        e instanceof UnmatchedArgumentException unmatched
-            ? unknown(unmatched, hint)
+        e instanceof UnmatchedArgumentException unmatchedError
+            ? describeUnknownArgument(unmatchedError, hint)
             : new Problem.Usage(message, hint));
     return ExitCode.USAGE;
   }
 
   /// What a word is that no command knows, and what may have been meant.
-  private static Problem.Usage unknown(UnmatchedArgumentException e, Hint hint) {
-    String word = e.getUnmatched().getFirst();
-    boolean option = word.startsWith("-");
-    boolean top = e.getCommandLine().getCommandName().equals("asaman");
-    if (top && !option && Files.exists(Path.of(word))) {
+  private static Problem.Usage describeUnknownArgument(UnmatchedArgumentException e, Hint hint) {
+    String argument = e.getUnmatched().getFirst();
+    boolean isOption = argument.startsWith("-");
+    boolean isTopLevel = e.getCommandLine().getCommandName().equals("asaman");
+    if (isTopLevel && !isOption && Files.exists(Path.of(argument))) {
       return new Problem.Usage(
-          "'" + word + "' is not a command", Hint.of("build it with asaman build " + word));
+          "'" + argument + "' is not a command", Hint.of("build it with asaman build " + argument));
     }
-    if (top && !option && word.matches(".*[./].*")) {
-      return new Problem.Usage("'" + word + "' not found", hint);
+    if (isTopLevel && !isOption && argument.matches(".*[./].*")) {
+      return new Problem.Usage("'" + argument + "' not found", hint);
     }
     CommandSpec command = e.getCommandLine().getCommandSpec();
-    Set<String> known = option ? command.optionsMap().keySet() : command.subcommands().keySet();
+    Set<String> validNames =
+        isOption ? command.optionsMap().keySet() : command.subcommands().keySet();
     List<Hint> meant =
-        Optional.ofNullable(MEANT.get(word.replaceFirst("=.*", "")))
-            .filter(use ->
-                use.matches("(asaman|uv) .*")
-                    || Stream.of(use.split(" "))
+        Optional.ofNullable(SUGGESTED_REPLACEMENTS.get(argument.replaceFirst("=.*", "")))
+            .filter(replacement ->
+                replacement.matches("(asaman|uv) .*")
+                    || Stream.of(replacement.split(" "))
                         .filter(part -> part.startsWith("--"))
-                        .allMatch(known::contains))
-            .or(() -> SpellingSuggester.suggest(word, known))
-            .map(use -> Hint.of("use " + use))
+                        .allMatch(validNames::contains))
+            .or(() -> SpellingSuggester.suggest(argument, validNames))
+            .map(replacement -> Hint.of("use " + replacement))
             .stream()
             .toList();
-    String what = option ? "unknown option '" : top ? "unknown command '" : "unknown argument '";
-    return new Problem.Usage(Message.of(what + word + "'").withHints(meant).withHints(hint));
+    String messagePrefix =
+        isOption ? "unknown option '" : isTopLevel ? "unknown command '" : "unknown argument '";
+    return new Problem.Usage(
+        Message.of(messagePrefix + argument + "'").withHints(meant).withHints(hint));
   }
 
-  private int failure(Exception e) {
+  private int reportFailure(Exception e) {
     return switch (e) {
-      case AsamanException known -> {
-        console.problem(known.problem());
-        yield ExitCode.of(known.problem());
+      case AsamanException asamanError -> {
+        console.problem(asamanError.problem());
+        yield ExitCode.forProblem(asamanError.problem());
       }
-      case MachineSetupException setup -> {
-        int code = failure(setup.error());
+      case MachineSetupException setupError -> {
+        int exitCode = reportFailure(setupError.error());
         // A failed login must not look like a finding.
-        yield setup.error().problem() instanceof Problem.IndexFailed ? ExitCode.USAGE : code;
+        yield setupError.error().problem() instanceof Problem.IndexFailed
+            ? ExitCode.USAGE
+            : exitCode;
       }
       case InterruptedException _, CancellationException _ -> ExitCode.INTERRUPTED;
-      case UncheckedIOException io -> failure(AsamanException.badFile(io));
-      default -> bug(e);
+      case UncheckedIOException ioError -> reportFailure(AsamanException.badFile(ioError));
+      default -> reportBug(e);
     };
   }
 
   /// One line, and a file with all that a report needs.
-  int bug(Throwable e) {
+  int reportBug(Throwable e) {
     List<Hint> hints;
     try {
-      Path report = Files.createTempFile("asaman-bug-", ".txt");
-      StringWriter text = new StringWriter();
-      try (PrintWriter writer = new PrintWriter(text)) {
-        writer.println(AsamanVersion.text());
+      Path reportFile = Files.createTempFile("asaman-bug-", ".txt");
+      StringWriter reportText = new StringWriter();
+      try (PrintWriter writer = new PrintWriter(reportText)) {
+        writer.println(AsamanVersion.nameAndVersion());
         writer.println("Java " + Runtime.version() + ", " + System.getProperty("os.name"));
         e.printStackTrace(writer);
       }
-      Files.write(report, SecretRedactor.redact(text.toString()).getBytes(StandardCharsets.UTF_8));
-      hints = List.of(Hint.of("please report it with " + report));
+      Files.write(
+          reportFile,
+          SecretRedactor.redact(reportText.toString()).getBytes(StandardCharsets.UTF_8));
+      hints = List.of(Hint.of("please report it with " + reportFile));
     } catch (IOException _) {
       hints = List.of();
     }

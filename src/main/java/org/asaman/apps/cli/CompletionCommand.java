@@ -33,11 +33,11 @@ final class CompletionCommand extends ProgramCommand {
 
   /// Lines of picocli's script that offer no files for values of unknown types, and that change how
   /// zsh completes the aliases of other commands.
-  private static final Pattern UNWANTED =
+  private static final Pattern UNWANTED_SCRIPT_LINES =
       Pattern.compile("(?m)^.*(compopt \\+o default|COMPLETE_ALIASES$|alias ).*\n");
 
   /// Bash splits `--option=value` into three words.
-  private static final String JOIN_WORDS =
+  private static final String OPTION_EQUALS_VALUE_SNIPPET =
       """
         local at=$COMP_CWORD
         [ "${COMP_WORDS[at]}" != = ] || COMP_WORDS[at]=
@@ -45,7 +45,7 @@ final class CompletionCommand extends ProgramCommand {
       """;
 
   /// Zsh runs a file of `$fpath` when it completes the command for the first time.
-  private static final String FIRST_TIME =
+  private static final String ZSH_AUTOLOAD_SNIPPET =
       "[ \"${funcstack[1]-}\" != _asaman ] || _bash_complete -o default -F _complete_$service";
 
   @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
@@ -53,19 +53,22 @@ final class CompletionCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
-    console.line("#compdef asaman asaman-generate");
-    CommandLine asaman = CommandLineRunner.asaman(console);
-    CommandSpec build = new BuildCommand().in(console).getCommandSpec();
-    build.options().stream()
-        .filter(option -> asaman.getCommandSpec().findOption(option.longestName()) == null)
-        .forEach(option -> asaman.getCommandSpec().addOption(option.toBuilder().build()));
-    for (CommandLine program : List.of(asaman, CommandLineRunner.generate(console))) {
+    console.printLine("#compdef asaman asaman-generate");
+    CommandLine rootCommand = CommandLineRunner.createAsamanCommandLine(console);
+    CommandSpec buildSpec = new BuildCommand().createCommandLine(console).getCommandSpec();
+    buildSpec.options().stream()
+        .filter(option -> rootCommand.getCommandSpec().findOption(option.longestName()) == null)
+        .forEach(option -> rootCommand.getCommandSpec().addOption(option.toBuilder().build()));
+    for (CommandLine program :
+        List.of(rootCommand, CommandLineRunner.createGenerateCommandLine(console))) {
       String name = program.getCommandName();
-      String start = "function _complete_" + name + "() {\n";
-      String script = UNWANTED.matcher(AutoComplete.bash(name, program)).replaceAll("");
-      console.lines(script.replace(start, start + JOIN_WORDS));
+      String functionHeader = "function _complete_" + name + "() {\n";
+      String script =
+          UNWANTED_SCRIPT_LINES.matcher(AutoComplete.bash(name, program)).replaceAll("");
+      console.printLines(
+          script.replace(functionHeader, functionHeader + OPTION_EQUALS_VALUE_SNIPPET));
     }
-    console.line(FIRST_TIME);
+    console.printLine(ZSH_AUTOLOAD_SNIPPET);
     return ExitCode.OK;
   }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// Lists the classes and lambdas for the JVM's class archive, when asaman itself is built. A list
 /// from a training run would need a network and a sandbox, and would differ each time.
 public final class JvmClassArchiveListGenerator {
-  private static final Pattern USED =
+  private static final Pattern ARCHIVED_CLASSES =
       Pattern.compile(
           "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|org/slf4j)/.*"
               + "|org/apache/hc/(?!.*(nio|async|reactor|http2|[cC]ookie|entity/(mime|compress))).*"
@@ -32,7 +32,7 @@ public final class JvmClassArchiveListGenerator {
               + "|(sun/(security/provider|util/(calendar|cldr|locale|locale/provider|resources))|sun/reflect/generics/.*|com/sun/crypto/provider)/[^/]*"
               + "|(jdk/internal/(math|platform.*|reflect|util|vm)|java/lang/management|(com/)?sun/management(/internal|/spi)?)/[^/]*");
 
-  private static final Pattern WITH_LAMBDAS =
+  private static final Pattern CLASSES_WITH_ARCHIVED_LAMBDAS =
       Pattern.compile(
           "org/asaman/(?!apps/serve/).*|tools/jackson/(core/util|databind(/ext/javatime/.*|/introspect|/util)?)/[^/]*|"
               + "org/tomlj/[^/]*|org/apache/hc/.*|sun/security/(pkcs|util)/.*"
@@ -45,14 +45,14 @@ public final class JvmClassArchiveListGenerator {
   public static void main(String[] args) throws IOException {
     SortedSet<String> lines = new TreeSet<>();
     for (String module : List.of("java.base", "java.management", "jdk.management")) {
-      add(Path.of(URI.create("jrt:/" + module)), lines);
+      addClassesUnder(Path.of(URI.create("jrt:/" + module)), lines);
     }
     for (Path root : Stream.of(args).skip(1).map(Path::of).toList()) {
       if (Files.isDirectory(root)) {
-        add(root, lines);
+        addClassesUnder(root, lines);
       } else {
         try (FileSystem jar = FileSystems.newFileSystem(root)) {
-          add(jar.getPath("/"), lines);
+          addClassesUnder(jar.getPath("/"), lines);
         }
       }
     }
@@ -60,15 +60,15 @@ public final class JvmClassArchiveListGenerator {
     Files.write(Path.of(args[0]), lines);
   }
 
-  private static void add(Path root, Set<String> lines) throws IOException {
+  private static void addClassesUnder(Path root, Set<String> lines) throws IOException {
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
-        String name = root.relativize(file).toString().replaceFirst("\\.class$", "");
-        if (USED.matcher(name).matches()) {
-          lines.add(name);
+        String className = root.relativize(file).toString().replaceFirst("\\.class$", "");
+        if (ARCHIVED_CLASSES.matcher(className).matches()) {
+          lines.add(className);
 
-          if (WITH_LAMBDAS.matcher(name).matches()) {
-            addLambdas(name, ClassFile.of().parse(file), lines);
+          if (CLASSES_WITH_ARCHIVED_LAMBDAS.matcher(className).matches()) {
+            addLambdas(className, ClassFile.of().parse(file), lines);
           }
         }
       }
@@ -77,26 +77,26 @@ public final class JvmClassArchiveListGenerator {
 
   /// In the form of `-XX:DumpLoadedClassList`. Otherwise each run generates a class for each
   /// lambda.
-  private static void addLambdas(String name, ClassModel model, Set<String> lines) {
+  private static void addLambdas(String className, ClassModel model, Set<String> lines) {
     for (var entry : model.constantPool()) {
-      if (entry instanceof InvokeDynamicEntry call
-          && call.bootstrap().bootstrapMethod().reference().name().equalsString("metafactory")
-          && call.bootstrap().arguments().get(0) instanceof MethodTypeEntry erased
-          && call.bootstrap().arguments().get(1) instanceof MethodHandleEntry body
-          && call.bootstrap().arguments().get(2) instanceof MethodTypeEntry exact) {
+      if (entry instanceof InvokeDynamicEntry callSite
+          && callSite.bootstrap().bootstrapMethod().reference().name().equalsString("metafactory")
+          && callSite.bootstrap().arguments().get(0) instanceof MethodTypeEntry erasedType
+          && callSite.bootstrap().arguments().get(1) instanceof MethodHandleEntry implementation
+          && callSite.bootstrap().arguments().get(2) instanceof MethodTypeEntry instantiatedType) {
         lines.add(
             String.join(
                 " ",
                 "@lambda-proxy",
-                name,
-                call.name(),
-                call.type(),
-                erased.descriptor(),
-                "REF_" + MethodHandleInfo.referenceKindToString(body.kind()),
-                body.reference().owner().asInternalName(),
-                body.reference().name(),
-                body.reference().type(),
-                exact.descriptor()));
+                className,
+                callSite.name(),
+                callSite.type(),
+                erasedType.descriptor(),
+                "REF_" + MethodHandleInfo.referenceKindToString(implementation.kind()),
+                implementation.reference().owner().asInternalName(),
+                implementation.reference().name(),
+                implementation.reference().type(),
+                instantiatedType.descriptor()));
       }
     }
   }

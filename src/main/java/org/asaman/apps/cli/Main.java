@@ -18,13 +18,13 @@ public final class Main {
   public static void main(String[] args) {
     // Or Java drops the quotes in the arguments of other programs on Windows.
     System.setProperty("jdk.lang.Process.allowAmbiguousCommands", "false");
-    String name = System.getProperty("asaman.program", "asaman");
+    String programName = System.getProperty("asaman.program", "asaman");
     try {
       Map<String, String> environment =
           OperatingSystem.current().normalizeEnvironment(System.getenv());
       int exitCode =
-          new CommandLineRunner(name, new Console(environment, System.out, System.err))
-              .run(arguments(args));
+          new CommandLineRunner(programName, new Console(environment, System.out, System.err))
+              .run(decodeArguments(args));
       System.exit(exitCode);
     } catch (LinkageError e) {
       System.err.printf(
@@ -43,9 +43,11 @@ public final class Main {
   }
 
   /// On Windows, Java loses what the system's code page lacks. So the launcher escapes it.
-  private static String[] arguments(String[] given) {
+  private static String[] decodeArguments(String[] rawArguments) {
     return Boolean.getBoolean("asaman.escaped")
-        ? Stream.of(given).map(word -> URLDecoder.decode(word, UTF_8)).toArray(String[]::new)
-        : given;
+        ? Stream.of(rawArguments)
+            .map(argument -> URLDecoder.decode(argument, UTF_8))
+            .toArray(String[]::new)
+        : rawArguments;
   }
 }

@@ -16,31 +16,32 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// The lines of a file that reports show with a finding.
 final class FindingExcerptFormatter {
 
-  private static final int MAX_SINGLE = 3;
+  private static final int MAX_UNGROUPED_FINDINGS = 3;
 
   private FindingExcerptFormatter() {}
 
-  static String name(VerificationFinding finding) {
-    return finding.member().isEmpty()
-        ? (finding.rule() == FindingType.NEW_IN_UPDATE ? "the release" : "the archive")
-        : finding.member();
+  static String formatFileName(VerificationFinding finding) {
+    return finding.path().isEmpty()
+        ? (finding.type() == FindingType.NEW_IN_UPDATE ? "the release" : "the archive")
+        : finding.path();
   }
 
-  static String headline(VerificationFinding finding) {
-    return name(finding) + " " + ResultAndFindingFormatter.what(finding);
+  static String formatHeadline(VerificationFinding finding) {
+    return formatFileName(finding) + " " + ResultAndFindingFormatter.describeFinding(finding);
   }
 
   /// The lines that matter. Those of a diff say which side has them.
-  static List<String> preview(VerificationFinding finding, int count) {
-    List<FindingPreviewLineSelector.Line> lines = FindingPreviewLineSelector.of(finding, count);
-    boolean diff = lines.stream().anyMatch(line -> !line.published());
+  static List<String> formatPreview(VerificationFinding finding, int maxLines) {
+    List<FindingPreviewLineSelector.Line> lines =
+        FindingPreviewLineSelector.selectLines(finding, maxLines);
+    boolean isDiff = lines.stream().anyMatch(line -> !line.published());
     return lines.stream()
         .map(line ->
-            (!diff
+            (!isDiff
                     ? ""
                     : line.published()
                         ? "published "
-                        : finding.rule() == FindingType.CHANGED_SINCE_ACCEPTED
+                        : finding.type() == FindingType.CHANGED_SINCE_ACCEPTED
                             ? " accepted "
                             : "   source ")
                 + "| "
@@ -49,25 +50,34 @@ final class FindingExcerptFormatter {
   }
 
   /// The files that a short report shows. One stands for the others of its kind in its folder.
-  static List<List<VerificationFinding>> byFolder(List<VerificationFinding> files) {
-    return WheelsWithSameFindings.alike(
-            files.stream(),
-            file ->
-                file.role() == FileExecutionRisk.STARTUP
-                        || file.rule() == FindingType.NEW_IN_UPDATE
-                        || (file.changesLines() && file.role() == FileExecutionRisk.CODE)
-                    ? file
-                    : List.of(file.rule(), file.role(), ArchiveMemberPaths.folder(file.member())))
-        .flatMap(same -> same.size() > MAX_SINGLE ? Stream.of(same) : same.stream().map(List::of))
+  static List<List<VerificationFinding>> groupByDirectory(List<VerificationFinding> findings) {
+    return WheelsWithSameFindings.groupBy(
+            findings.stream(),
+            finding ->
+                finding.executionRisk() == FileExecutionRisk.STARTUP
+                        || finding.type() == FindingType.NEW_IN_UPDATE
+                        || (finding.isModifiedFile()
+                            && finding.executionRisk() == FileExecutionRisk.CODE)
+                    ? finding
+                    : List.of(
+                        finding.type(),
+                        finding.executionRisk(),
+                        ArchiveMemberPaths.parentDirectory(finding.path())))
+        .flatMap(similarFindings ->
+            similarFindings.size() > MAX_UNGROUPED_FINDINGS
+                ? Stream.of(similarFindings)
+                : similarFindings.stream().map(List::of))
         .toList();
   }
 
-  static String headline(List<VerificationFinding> alike) {
-    return headline(alike.getFirst())
-        + (alike.size() == 1 ? "" : " (and " + (alike.size() - 1) + " more in this folder)");
+  static String formatHeadline(List<VerificationFinding> similarFindings) {
+    return formatHeadline(similarFindings.getFirst())
+        + (similarFindings.size() == 1
+            ? ""
+            : " (and " + (similarFindings.size() - 1) + " more in this folder)");
   }
 
-  static List<String> numbered(FileTextExcerpt excerpt) {
+  static List<String> formatWithLineNumbers(FileTextExcerpt excerpt) {
     List<String> lines = new ArrayList<>();
     excerpt
         .lines()
@@ -76,29 +86,33 @@ final class FindingExcerptFormatter {
     if (excerpt.truncated()) {
       lines.add(
           "the rest is not shown: the limit is %s KiB for a file and %s KiB for a wheel"
-              .formatted(FileTextExcerpt.FILE_KIB, FileTextExcerpt.WHEEL_KIB));
+              .formatted(FileTextExcerpt.MAX_KIB_PER_FILE, FileTextExcerpt.MAX_KIB_PER_WHEEL));
     }
     return lines;
   }
 
   /// Counts the files that a report leaves out.
-  static String more(List<VerificationFinding> files) {
-    String folder =
-        ArchiveMemberPaths.above(files.getFirst().member()).stream()
-            .filter(outer -> files.stream().allMatch(file -> file.member().startsWith(outer)))
+  static String formatOmittedFiles(List<VerificationFinding> findings) {
+    String commonDirectory =
+        ArchiveMemberPaths.ancestorDirectories(findings.getFirst().path()).stream()
+            .filter(ancestor ->
+                findings.stream().allMatch(finding -> finding.path().startsWith(ancestor)))
             .findFirst()
             .orElse("");
-    long code = files.stream().filter(file -> file.role() != FileExecutionRisk.DATA).count();
+    long codeFileCount =
+        findings.stream()
+            .filter(finding -> finding.executionRisk() != FileExecutionRisk.DATA)
+            .count();
     return "and "
-        + ProblemFormatter.pluralize(files.size(), "more file")
-        + (folder.isEmpty() ? "" : " in " + folder)
-        + (code == 0 ? "" : ", " + code + " with code");
+        + ProblemFormatter.pluralize(findings.size(), "more file")
+        + (commonDirectory.isEmpty() ? "" : " in " + commonDirectory)
+        + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
   }
 
   /// What fails without a finding may hold any code.
-  static FileExecutionRisk worstRole(List<VerificationFinding> files) {
-    return files.stream()
-        .map(VerificationFinding::role)
+  static FileExecutionRisk highestRisk(List<VerificationFinding> findings) {
+    return findings.stream()
+        .map(VerificationFinding::executionRisk)
         .min(Comparator.naturalOrder())
         .orElse(FileExecutionRisk.CODE);
   }

@@ -11,30 +11,33 @@ import tools.jackson.databind.json.JsonMapper;
 /// What a rule or cause means, and what to do. `tools/rules` writes docs/rules.md from the same
 /// file. The manual has no fixed address, so reports carry the text and name its place.
 record FindingTypeDocumentation(String group, String meaning, String example, String advice) {
-  private static final class Loaded {
-    static final Map<String, FindingTypeDocumentation> ALL =
+  private static final class LazyHolder {
+    static final Map<String, FindingTypeDocumentation> DOCUMENTATION_BY_ID =
         JsonMapper.shared()
-            .readValue(json(), new TypeReference<Map<String, FindingTypeDocumentation>>() {});
+            .readValue(
+                readRulesJson(), new TypeReference<Map<String, FindingTypeDocumentation>>() {});
   }
 
-  static String json() {
+  static String readRulesJson() {
     return ClasspathResources.text("apps/report/rules.json");
   }
 
-  static Optional<FindingTypeDocumentation> of(String id) {
-    return Optional.ofNullable(Loaded.ALL.get(id));
+  static Optional<FindingTypeDocumentation> findById(String id) {
+    return Optional.ofNullable(LazyHolder.DOCUMENTATION_BY_ID.get(id));
   }
 
-  static String link(String id) {
+  static String formatManualLink(String id) {
     return "docs/rules.md#" + id;
   }
 
-  static String links(Collection<String> ids) {
+  static String formatManualLinks(Collection<String> ids) {
     return "In asaman's manual: "
-        + ids.stream().map(FindingTypeDocumentation::link).collect(Collectors.joining(", "));
+        + ids.stream()
+            .map(FindingTypeDocumentation::formatManualLink)
+            .collect(Collectors.joining(", "));
   }
 
-  String text() {
+  String meaningAndAdvice() {
     return meaning + " " + advice;
   }
 }

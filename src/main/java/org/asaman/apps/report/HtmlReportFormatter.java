@@ -12,10 +12,10 @@ import org.asaman.proof.evidence.SharedHtmlStylesheet;
 /// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.
 public final class HtmlReportFormatter {
   /// The characters of JSON that could end the element around it, or depend on an encoding.
-  private static final Pattern UNSAFE = Pattern.compile("[^\\x00-~]|[<>&]");
+  private static final Pattern HTML_UNSAFE_CHARACTERS = Pattern.compile("[^\\x00-~]|[<>&]");
 
   /// The parts of the script. Each builds on those before it.
-  private static final List<String> SCRIPTS =
+  private static final List<String> SCRIPT_RESOURCES =
       List.of("words.js", "elements.js", "stress.js", "verify.js", "page.js");
 
   private HtmlReportFormatter() {}
@@ -23,41 +23,43 @@ public final class HtmlReportFormatter {
   /// The page that shows a report.
   ///
   /// @param json what `--json` writes: verdicts, a comparison or reproductions
-  public static String of(String json) {
-    return page(json, "none");
+  public static String render(String json) {
+    return renderPage(json, "none");
   }
 
   /// The same page on a server, whose header has a search form.
-  public static String served(String json) {
-    return page(json, "self");
+  public static String renderForServer(String json) {
+    return renderPage(json, "self");
   }
 
-  public static String style() {
-    return SharedHtmlStylesheet.css() + ClasspathResources.text("apps/report/page.css");
+  public static String readStylesheet() {
+    return SharedHtmlStylesheet.loadCss() + ClasspathResources.text("apps/report/page.css");
   }
 
-  private static String page(String json, String formAction) {
-    String style = style();
+  private static String renderPage(String json, String formAction) {
+    String style = readStylesheet();
     String script =
-        SCRIPTS.stream()
+        SCRIPT_RESOURCES.stream()
             .map(name -> ClasspathResources.text("apps/report/" + name))
             .collect(
                 Collectors.joining(
                     "\n",
-                    "\"use strict\";\nconst RULES = " + FindingTypeDocumentation.json() + ";\n",
+                    "\"use strict\";\nconst RULES = "
+                        + FindingTypeDocumentation.readRulesJson()
+                        + ";\n",
                     ""));
     return ClasspathResources.text("apps/report/page.html")
         .formatted(
-            hash(style),
-            hash(script),
+            computeCspHash(style),
+            computeCspHash(script),
             formAction,
             style,
-            JsonReportFormatter.escaped(json, UNSAFE),
+            JsonReportFormatter.escapeCharacters(json, HTML_UNSAFE_CHARACTERS),
             script);
   }
 
   /// As a content security policy names an inline text.
-  private static String hash(String text) {
+  private static String computeCspHash(String text) {
     byte[] sha256 = Digest.newSha256().digest(text.getBytes(StandardCharsets.UTF_8));
     return "sha256-" + Base64.getEncoder().encodeToString(sha256);
   }

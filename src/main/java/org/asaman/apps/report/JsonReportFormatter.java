@@ -20,10 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 /// 1.0.0`; every document ends with a line end.
 public final class JsonReportFormatter {
   /// So many differences are told of one cause.
-  private static final int MAX_DIFFERENCES = 100;
+  private static final int MAX_DIFFERENCES_PER_CAUSE = 100;
 
   /// Records are written with their own fields, in their own order.
-  private static final JsonMapper JSON =
+  private static final JsonMapper JSON_MAPPER =
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -31,47 +31,49 @@ public final class JsonReportFormatter {
 
   private JsonReportFormatter() {}
 
-  static Map<String, Object> document(String schema, String program) {
+  static Map<String, Object> createDocument(String schema, String programVersion) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", schema);
-    document.put("program", program);
+    document.put("program", programVersion);
     return document;
   }
 
-  public static String text(Object document) {
-    return JSON.writeValueAsString(document) + "\n";
+  public static String serialize(Object document) {
+    return JSON_MAPPER.writeValueAsString(document) + "\n";
   }
 
   /// The same JSON, with escapes in place of the characters that a pattern matches.
-  public static String escaped(String json, Pattern characters) {
+  public static String escapeCharacters(String json, Pattern characters) {
     return characters
         .matcher(json)
-        .replaceAll(found ->
-            found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
+        .replaceAll(match ->
+            match.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
   }
 
   /// A comparison, and the inputs in which the two builds differ.
-  public static String comparison(
-      String program, ArchiveComparisonResult comparison, List<BuildInputDifference> inputs) {
-    Map<String, Object> document = document("asaman/diff/1", program);
-    document.put("left", new Side(comparison.left(), comparison.leftDigest()));
-    document.put("right", new Side(comparison.right(), comparison.rightDigest()));
+  public static String formatDiffReport(
+      String programVersion,
+      ArchiveComparisonResult comparison,
+      List<BuildInputDifference> inputDifferences) {
+    Map<String, Object> document = createDocument("asaman/diff/1", programVersion);
+    document.put("left", new ComparedArchiveJson(comparison.left(), comparison.leftDigest()));
+    document.put("right", new ComparedArchiveJson(comparison.right(), comparison.rightDigest()));
     document.put("grade", comparison.grade());
-    document.put("inputs", inputs);
+    document.put("inputs", inputDifferences);
     document.put("differences", comparison.differences());
-    return text(document);
+    return serialize(document);
   }
 
-  private record Side(String file, String sha256, long size) {
-    Side(String file, Digest digest) {
+  private record ComparedArchiveJson(String file, String sha256, long size) {
+    ComparedArchiveJson(String file, Digest digest) {
       this(file, digest.hash(), digest.size());
     }
   }
 
-  public static String verdicts(String program, List<WheelReproducibilityResult> verdicts) {
-    Map<String, Object> document = document("asaman/stress/1", program);
+  public static String verdicts(String programVersion, List<WheelReproducibilityResult> verdicts) {
+    Map<String, Object> document = createDocument("asaman/stress/1", programVersion);
     document.put("wheels", verdicts.stream().map(JsonReportFormatter::verdict).toList());
-    return text(document);
+    return serialize(document);
   }
 
   private static Map<String, Object> verdict(WheelReproducibilityResult verdict) {
@@ -80,27 +82,30 @@ public final class JsonReportFormatter {
     wheel.put("version", verdict.version());
     wheel.put("filename", verdict.filename());
     wheel.put("sha256", verdict.sha256());
-    wheel.put("verdict", verdict.result());
+    wheel.put("verdict", verdict.verdict());
     wheel.put("rebuilds", verdict.rebuilds());
     wheel.put("causes", verdict.causes().stream().map(JsonReportFormatter::finding).toList());
-    wheel.put("naked-tried", verdict.naked().isPresent());
+    wheel.put("naked-tried", verdict.causesWithoutAsaman().isPresent());
     wheel.put(
         "naked",
-        verdict.naked().orElse(List.of()).stream().map(JsonReportFormatter::finding).toList());
+        verdict.causesWithoutAsaman().orElse(List.of()).stream()
+            .map(JsonReportFormatter::finding)
+            .toList());
     wheel.put("notes", verdict.notes());
     verdict.problem().ifPresent(problem -> wheel.put("problem", ProblemFormatter.lines(problem)));
-    wheel.put("seconds", verdict.time().toMillis() / 1000.0);
+    wheel.put("seconds", verdict.duration().toMillis() / 1000.0);
     return wheel;
   }
 
   private static Map<String, Object> finding(NondeterminismFinding finding) {
     Map<String, Object> cause = new LinkedHashMap<>();
-    cause.put("cause", finding.influence());
+    cause.put("cause", finding.cause());
     cause.put("variations", finding.variations());
-    cause.put("members", finding.members());
-    cause.put("detail", NondeterminismFindingFormatter.detail(finding));
-    cause.put("hint", NondeterminismFindingFormatter.hint(finding).oneLine());
-    cause.put("differences", finding.differences().stream().limit(MAX_DIFFERENCES).toList());
+    cause.put("members", finding.affectedMembers());
+    cause.put("detail", NondeterminismFindingFormatter.formatDetail(finding));
+    cause.put("hint", NondeterminismFindingFormatter.formatHint(finding).oneLine());
+    cause.put(
+        "differences", finding.differences().stream().limit(MAX_DIFFERENCES_PER_CAUSE).toList());
     return cause;
   }
 }

@@ -11,55 +11,59 @@ public final class MustFixFailureHints {
   private MustFixFailureHints() {}
 
   /// A line for each.
-  public static List<String> of(VerificationReport report) {
+  public static List<String> formatHints(VerificationReport report) {
     return report.failures().stream()
-        .filter(group -> group.decision().review().open().isEmpty())
-        .map(group -> "cannot accept " + group.subject() + ": " + advice(group))
+        .filter(group -> group.decision().violations().unacceptedViolations().isEmpty())
+        .map(group -> "cannot accept " + group.subject() + ": " + suggestFix(group))
         .distinct()
         .toList();
   }
 
-  private static String advice(WheelsWithSameFindings group) {
-    WheelVerificationResult wheel = group.first();
-    if (wheel.has(MismatchOrFailureCause.NOT_IN_PLAN)
-        && wheel.result() == WheelMatchLevel.UNKNOWN
-        && VerificationResultCounts.isStray(wheel)) {
+  private static String suggestFix(WheelsWithSameFindings group) {
+    WheelVerificationResult wheel = group.firstResult();
+    if (wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
+        && wheel.matchLevel() == WheelMatchLevel.UNKNOWN
+        && VerificationResultCounts.isNonPackageFailure(wheel)) {
       return "it is outdated; run asaman sync";
     }
-    if (wheel.has(MismatchOrFailureCause.CHANGED)
-        || wheel.has(MismatchOrFailureCause.NOT_IN_PLAN)) {
+    if (wheel.hasCause(MismatchOrFailureCause.CHANGED)
+        || wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)) {
       return "your files do not give it; find out who changed it, and restore or delete it";
     }
-    if (wheel.isAltered() || VerificationResultCounts.isStray(wheel)) {
+    if (wheel.isAltered() || VerificationResultCounts.isNonPackageFailure(wheel)) {
       return "its files are not the published ones; download or install it again, and check the hashes in your lock";
     }
-    if (wheel.has(MismatchOrFailureCause.OTHER_INPUTS)) {
+    if (wheel.hasCause(MismatchOrFailureCause.OTHER_INPUTS)) {
       return "it was not built from your inputs; build it again with asaman sync or asaman build";
     }
-    if (wheel.has(MismatchOrFailureCause.QUARANTINED)) {
+    if (wheel.hasCause(MismatchOrFailureCause.QUARANTINED)) {
       return "the index has quarantined it; remove it from your dependencies";
     }
-    if (wheel.has(MismatchOrFailureCause.NO_ANSWER)
-        || group.repository().filter(GitRepositoryCheckResult::isTemporary).isPresent()) {
+    if (wheel.hasCause(MismatchOrFailureCause.NO_ANSWER)
+        || group
+            .repositoryResult()
+            .filter(GitRepositoryCheckResult::isTransientFailure)
+            .isPresent()) {
       return "a host or a tool did not answer; check the network, and run again";
     }
     if (group.isUnconfirmed()
-        || wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent()) {
+        || wheel.votes().filter(votes -> !votes.groupDissentersByReason().isEmpty()).isPresent()) {
       return "the builders that you trust do not confirm it; ask them to sign it, or change [tool.asaman.trust]";
     }
-    if (wheel.attempt().inputs().isPresent() && wheel.has(MismatchOrFailureCause.NOT_IN_INDEX)) {
+    if (wheel.localRebuild().inputs().isPresent()
+        && wheel.hasCause(MismatchOrFailureCause.NOT_IN_INDEX)) {
       return "no index has one of its inputs; name the folder that has it with --find-links";
     }
     if (wheel.artifact().release().isEmpty()) {
       return "it names no release; pin it as NAME==VERSION, or remove it";
     }
-    String first =
-        wheel.has(MismatchOrFailureCause.NOT_IN_INDEX)
+    String causeAndFix =
+        wheel.hasCause(MismatchOrFailureCause.NOT_IN_INDEX)
             ? "no index has its file; configure its index, lock again"
-            : wheel.has(MismatchOrFailureCause.OLD_PYTHON)
+            : wheel.hasCause(MismatchOrFailureCause.OLD_PYTHON)
                 ? "its build needs an older Python; install one, run asaman verify --quick"
                 : "its files could not be compared; choose another version";
     return "%s, or add { package = \"%s\", result = \"%s\", reason = \"WHY\" } to allow in [tool.asaman.verify]"
-        .formatted(first, wheel.subject().replace(" ", "=="), group.word());
+        .formatted(causeAndFix, wheel.displayName().replace(" ", "=="), group.resultLabel());
   }
 }

@@ -12,46 +12,57 @@ import org.asaman.proof.model.WheelVerificationResult;
 final class RebuildInputsFormatter {
   private RebuildInputsFormatter() {}
 
-  static List<String> lines(List<WheelVerificationResult> results) {
-    Map<String, Integer> counted = new TreeMap<>();
-    Map<String, List<String>> named = new TreeMap<>();
+  static List<String> formatLines(List<WheelVerificationResult> results) {
+    Map<String, Integer> wheelCountsBySource = new TreeMap<>();
+    Map<String, List<String>> releasesByLabel = new TreeMap<>();
     for (WheelVerificationResult wheel : results) {
-      Consumer<String> count = whose -> counted.merge(whose, 1, Integer::sum);
-      Consumer<String> name =
-          label -> named.computeIfAbsent(label, _ -> new ArrayList<>()).add(wheel.subject());
+      Consumer<String> countWheel =
+          inputSource -> wheelCountsBySource.merge(inputSource, 1, Integer::sum);
+      Consumer<String> listWheel =
+          label ->
+              releasesByLabel
+                  .computeIfAbsent(label, _ -> new ArrayList<>())
+                  .add(wheel.displayName());
       wheel
-          .attempt()
+          .localRebuild()
           .inputs()
-          .ifPresent(used -> {
-            switch (used.kind()) {
-              case LOCK -> count.accept("from your lock " + used.file());
+          .ifPresent(rebuildInputs -> {
+            switch (rebuildInputs.kind()) {
+              case LOCK -> countWheel.accept("from your lock " + rebuildInputs.file());
               case SOURCE_ONLY ->
-                  name.accept(
+                  listWheel.accept(
                       "source and settings from your "
-                          + used.file()
+                          + rebuildInputs.file()
                           + ", versions of tools from the build record (asaman lock pins them)");
-              case PUBLISHED -> name.accept("the published wheel, not built from your lock");
+              case PUBLISHED -> listWheel.accept("the published wheel, not built from your lock");
               case HASH_ONLY ->
-                  name.accept(
+                  listWheel.accept(
                       ProblemFormatter.pluralize(
-                              results.stream().filter(one -> one.hasInputs(used.kind())).count(),
+                              results.stream()
+                                  .filter(
+                                      result -> result.hasRebuildInputsOfKind(rebuildInputs.kind()))
+                                  .count(),
                               "published wheel")
                           + " without a source distribution, checked only by hash");
               case NOT_IN_LOCK ->
-                  name.accept("not in your lock, so compared only with its source on your index");
+                  listWheel.accept(
+                      "not in your lock, so compared only with its source on your index");
               case NO_LOCK ->
-                  count.accept(
+                  countWheel.accept(
                       "from the build record, within what the source and your index allow; there is no lock here");
             }
-            if (!used.options().isEmpty()) {
-              name.accept("only the build record asks for " + String.join(" ", used.options()));
+            if (!rebuildInputs.options().isEmpty()) {
+              listWheel.accept(
+                  "only the build record asks for " + String.join(" ", rebuildInputs.options()));
             }
           });
     }
     List<String> lines = new ArrayList<>();
-    counted.forEach((whose, wheels) ->
-        lines.add("inputs of " + ProblemFormatter.pluralize(wheels, "wheel") + ": " + whose));
-    named.forEach((label, wheels) -> lines.add(label + ": " + String.join(", ", wheels)));
+    wheelCountsBySource.forEach((inputSource, wheelCount) ->
+        lines.add(
+            "inputs of " + ProblemFormatter.pluralize(wheelCount, "wheel") + ": " + inputSource));
+    releasesByLabel.forEach(
+        (label, releases) -> lines.add(label + ": " + String.join(", ", releases)));
     return lines;
   }
 }

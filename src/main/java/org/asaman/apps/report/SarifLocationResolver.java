@@ -15,47 +15,48 @@ import org.asaman.formats.requirements.LineLocation;
 /// only files of the repository, named without links.
 ///
 /// @param root the repository, or else the folder where the command runs
-/// @param project stands in for what no file of the repository lists
-record SarifLocationResolver(Path root, Place project) {
+/// @param fallbackLocation stands in for what no file of the repository lists
+record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
   private static final List<String> PROJECT_FILES =
       List.of("pyproject.toml", "asaman.toml", "requirements.txt", "setup.py", "README.md");
 
   /// A line of a file, relative to the root.
-  record Place(String uri, int line) {}
+  record FileLocation(String uri, int line) {}
 
-  static SarifLocationResolver around(Path folder) {
-    Path here = PathCanonicalizer.of(folder);
-    List<Path> upwards = Stream.iterate(here, Objects::nonNull, Path::getParent).toList();
+  static SarifLocationResolver forWorkingDirectory(Path directory) {
+    Path workingDirectory = PathCanonicalizer.of(directory);
+    List<Path> ancestors =
+        Stream.iterate(workingDirectory, Objects::nonNull, Path::getParent).toList();
     Path root =
-        upwards.stream()
+        ancestors.stream()
             .filter(path -> Files.exists(path.resolve(".git")))
             .findFirst()
-            .orElse(here);
-    Stream<Path> usual =
-        upwards.stream().flatMap(path -> PROJECT_FILES.stream().map(path::resolve));
+            .orElse(workingDirectory);
+    Stream<Path> projectFileCandidates =
+        ancestors.stream().flatMap(path -> PROJECT_FILES.stream().map(path::resolve));
     return new SarifLocationResolver(
         root,
-        Stream.concat(usual, filesOf(root).stream())
-            .flatMap(file -> within(root, file, 1).stream())
+        Stream.concat(projectFileCandidates, listFallbackFiles(root).stream())
+            .flatMap(file -> locateInRepository(root, file, 1).stream())
             .findFirst()
-            .orElse(new Place(PROJECT_FILES.getFirst(), 1)));
+            .orElse(new FileLocation(PROJECT_FILES.getFirst(), 1)));
   }
 
   /// Empty if the repository has no such file.
-  Optional<Place> of(LineLocation origin) {
-    return within(root, Path.of(origin.file()), Math.max(1, origin.line()));
+  Optional<FileLocation> resolve(LineLocation location) {
+    return locateInRepository(root, Path.of(location.file()), Math.max(1, location.line()));
   }
 
-  private static Optional<Place> within(Path root, Path file, int line) {
+  private static Optional<FileLocation> locateInRepository(Path root, Path file, int line) {
     return Optional.of(PathCanonicalizer.of(file))
         .filter(path -> path.startsWith(root) && Files.isRegularFile(path))
         .map(path -> root.toUri().relativize(path.toUri()).toASCIIString().replace(":", "%3A"))
-        .map(uri -> new Place(uri, line));
+        .map(uri -> new FileLocation(uri, line));
   }
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
-  private static List<Path> filesOf(Path folder) {
-    return ExceptionTranslator.tryRead(() -> DirectoryLister.list(folder))
+  private static List<Path> listFallbackFiles(Path directory) {
+    return ExceptionTranslator.tryRead(() -> DirectoryLister.list(directory))
         .orElse(List.of())
         .stream()
         .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))

@@ -9,54 +9,61 @@ import org.asaman.proof.model.VerificationFinding;
 
 /// What code scanning shows beside all results of one kind.
 record SarifRule(String id, String title, String description, String help) {
-  static final SarifRule LOOSENED =
+  static final SarifRule LOOSENED_SETTING =
       new SarifRule(
           "loosened-setting",
           "The change adds or loosens a setting",
           "A change can allow its own wheels, with an exception, a decision or another setting.",
           "This fails no run. Check in the review that the setting is meant. "
-              + FindingTypeDocumentation.links(List.of("loosened-setting")));
+              + FindingTypeDocumentation.formatManualLinks(List.of("loosened-setting")));
   static final SarifRule UNCONFIRMED =
-      of("unconfirmed", "Too few of the builders that you trust confirm the result.");
+      create("unconfirmed", "Too few of the builders that you trust confirm the result.");
 
-  static SarifRule of(FindingType rule) {
-    return of(
-        rule.toString(),
-        switch (rule) {
+  static SarifRule forFindingType(FindingType findingType) {
+    return create(
+        findingType.toString(),
+        switch (findingType) {
           // Reports word these by the facts of each finding.
           case NEW_IN_UPDATE -> "The release can do something that the one before could not.";
           case OTHER_BUILDER -> "A file is different for another builder.";
           case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild gives other bytes.";
           default ->
-              "A file " + ResultAndFindingFormatter.what(VerificationFinding.of(rule, "")) + ".";
+              "A file "
+                  + ResultAndFindingFormatter.describeFinding(
+                      VerificationFinding.of(findingType, ""))
+                  + ".";
         });
   }
 
-  static SarifRule of(GitRepositoryCheckResult.Reason reason) {
-    return of(
+  static SarifRule forRepositoryFailure(GitRepositoryCheckResult.ProblemReason reason) {
+    return create(
         reason.toString(),
         "The release is not verified against its repository: "
-            + new GitRepositoryCheckResult.Obstacle(reason, "").sentence()
+            + new GitRepositoryCheckResult.RepositoryProblem(reason, "").describe()
             + ".");
   }
 
   /// For a wheel as a whole.
   ///
-  /// @param word its result, such as `unknown`
-  static SarifRule ofResult(VerificationResultLabel word) {
-    return of(word.toString(), "The result is " + word + ", which your settings do not accept.");
+  /// @param label its result, such as `unknown`
+  static SarifRule forResultLabel(VerificationResultLabel label) {
+    return create(
+        label.toString(), "The result is " + label + ", which your settings do not accept.");
   }
 
-  private static SarifRule of(String id, String description) {
+  private static SarifRule create(String id, String description) {
     return new SarifRule(
         id,
         "A wheel needs a look: " + id.replace('-', ' '),
         description,
-        FindingTypeDocumentation.of(id)
-            .map(guide -> guide.text() + " " + FindingTypeDocumentation.links(List.of(id)))
+        FindingTypeDocumentation.findById(id)
+            .map(documentation ->
+                documentation.meaningAndAdvice()
+                    + " "
+                    + FindingTypeDocumentation.formatManualLinks(List.of(id)))
             .orElse(
                 description
                     + " Run asaman verify with -v to see more. "
-                    + VerificationFailureHints.ACCEPT));
+                    + VerificationFailureHints.ACCEPT_HINT));
   }
 }

@@ -11,32 +11,37 @@ final class VerificationCoverageFormatter {
   private VerificationCoverageFormatter() {}
 
   /// A few words for each reason that applies, such as `3 wheels for other platforms`.
-  static Map<VerificationCoverage.Reason, String> leftOut(VerificationCoverage coverage) {
-    Map<VerificationCoverage.Reason, String> words =
-        new EnumMap<>(VerificationCoverage.Reason.class);
+  static Map<VerificationCoverage.SkipReason, String> describeSkippedItems(
+      VerificationCoverage coverage) {
+    Map<VerificationCoverage.SkipReason, String> descriptions =
+        new EnumMap<>(VerificationCoverage.SkipReason.class);
     coverage
-        .leftOut()
-        .forEach(one -> words.computeIfAbsent(one.reason(), why -> of(coverage, why)));
-    return words;
+        .skippedItems()
+        .forEach(skippedItem ->
+            descriptions.computeIfAbsent(
+                skippedItem.reason(), reason -> describeReason(coverage, reason)));
+    return descriptions;
   }
 
-  private static String of(VerificationCoverage coverage, VerificationCoverage.Reason reason) {
-    List<String> names = coverage.names(reason);
-    String wheels = ProblemFormatter.pluralize(names.size(), "wheel");
-    String packages = ProblemFormatter.pluralize(names.size(), "package");
-    String files = ProblemFormatter.pluralize(names.size(), "file");
+  private static String describeReason(
+      VerificationCoverage coverage, VerificationCoverage.SkipReason reason) {
+    List<String> names = coverage.skippedNames(reason);
+    String wheelCountText = ProblemFormatter.pluralize(names.size(), "wheel");
+    String packageCountText = ProblemFormatter.pluralize(names.size(), "package");
+    String fileCountText = ProblemFormatter.pluralize(names.size(), "file");
     return switch (reason) {
-      case PLATFORM -> wheels + " for other platforms";
-      case KIND -> wheels + " excluded by --wheels";
-      case NO_BINARY -> wheels + " excluded by no-binary";
+      case PLATFORM -> wheelCountText + " for other platforms";
+      case KIND -> wheelCountText + " excluded by --wheels";
+      case NO_BINARY -> wheelCountText + " excluded by no-binary";
       case SEED -> String.join(" and ", names) + " of the new environment, unchanged";
-      case MARKER -> packages + " excluded by markers";
-      case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
-      case EXTRA -> packages + " in extras";
-      case UNCHANGED -> packages + " unchanged";
-      case UNCHANGED_WHEEL -> wheels + " unchanged";
-      case UNLISTED -> packages + " not listed";
-      case OWN_PROJECT -> packages + " of your own";
+      case MARKER -> packageCountText + " excluded by markers";
+      case GROUP ->
+          packageCountText + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
+      case EXTRA -> packageCountText + " in extras";
+      case UNCHANGED -> packageCountText + " unchanged";
+      case UNCHANGED_WHEEL -> wheelCountText + " unchanged";
+      case UNLISTED -> packageCountText + " not listed";
+      case OWN_PROJECT -> packageCountText + " of your own";
       case VARIANT -> "the wheel variant " + ProblemFormatter.abbreviateList(names, 1);
       case SDIST -> "the source distribution " + ProblemFormatter.abbreviateList(names, 1);
       case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
@@ -45,12 +50,12 @@ final class VerificationCoverageFormatter {
       case WINDOWS_LAUNCHER -> ProblemFormatter.pluralize(names.size(), "launcher") + " in Scripts";
       case OWN_MACHINE_CODE ->
           "your own machine code (" + ProblemFormatter.abbreviateList(names, 2) + ")";
-      case PYTEST_BYTECODE -> files + " of pytest's bytecode";
-      case FILE_MANAGER -> files + " of a file manager";
+      case PYTEST_BYTECODE -> fileCountText + " of pytest's bytecode";
+      case FILE_MANAGER -> fileCountText + " of a file manager";
       case OUTSIDE_PATH ->
           "what wheels add to the path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
       case NOT_IMPORTED ->
-          files + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
+          fileCountText + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
     };
   }
 }

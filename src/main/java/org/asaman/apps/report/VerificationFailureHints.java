@@ -14,41 +14,55 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 
 /// What to do about some failures.
 ///
-/// @param rebuild how to get a rebuild, if that may explain one
-/// @param hints settings that help with a repository
-/// @param rules the ids of the rules and causes behind them, the worst first
-/// @param accept whether one can be accepted
+/// @param rebuildHint how to get a rebuild, if that may explain one
+/// @param repositoryHints settings that help with a repository
+/// @param ruleIds the ids of the rules and causes behind them, the worst first
+/// @param canAccept whether one can be accepted
 record VerificationFailureHints(
-    Optional<Hint> rebuild, Set<Hint> hints, Set<String> rules, boolean accept) {
-  static final String ACCEPT =
+    Optional<Hint> rebuildHint, Set<Hint> repositoryHints, Set<String> ruleIds, boolean canAccept) {
+  static final String ACCEPT_HINT =
       "To accept a finding after a look, run asaman verify again with --accept.";
 
-  static VerificationFailureHints on(List<WheelsWithSameFindings> failures) {
-    Set<Hint> hints = new LinkedHashSet<>();
-    Set<String> rules = new LinkedHashSet<>();
+  static VerificationFailureHints forFailures(List<WheelsWithSameFindings> failures) {
+    Set<Hint> repositoryHints = new LinkedHashSet<>();
+    Set<String> ruleIds = new LinkedHashSet<>();
     for (WheelsWithSameFindings group : failures) {
-      group.files().forEach(file -> rules.add(file.rule().toString()));
-      group.obstacles().forEach(one -> rules.add(one.reason().toString()));
-      group.obstacles().forEach(one -> hint(one.reason()).ifPresent(hints::add));
-      if (group.files().isEmpty() && group.repository().isEmpty()) {
-        group.first().outcome().causes().forEach(cause -> rules.add(cause.toString()));
+      group.findings().forEach(finding -> ruleIds.add(finding.type().toString()));
+      group.repositoryObstacles().forEach(obstacle -> ruleIds.add(obstacle.reason().toString()));
+      group
+          .repositoryObstacles()
+          .forEach(
+              obstacle -> suggestRepositoryFix(obstacle.reason()).ifPresent(repositoryHints::add));
+      if (group.findings().isEmpty() && group.repositoryResult().isEmpty()) {
+        group
+            .firstResult()
+            .wheelComparison()
+            .causes()
+            .forEach(cause -> ruleIds.add(cause.toString()));
       }
     }
 
-    rules.removeIf(id -> FindingTypeDocumentation.of(id).isEmpty());
-    boolean accept = failures.stream().anyMatch(one -> !one.decision().review().open().isEmpty());
+    ruleIds.removeIf(id -> FindingTypeDocumentation.findById(id).isEmpty());
+    boolean canAccept =
+        failures.stream()
+            .anyMatch(failure -> !failure.decision().violations().unacceptedViolations().isEmpty());
     return new VerificationFailureHints(
-        failures.stream().flatMap(group -> rebuildHint(group).stream()).findFirst(),
-        hints,
-        rules,
-        accept);
+        failures.stream().flatMap(group -> suggestRebuild(group).stream()).findFirst(),
+        repositoryHints,
+        ruleIds,
+        canAccept);
   }
 
-  static Optional<Hint> rebuildHint(WheelsWithSameFindings group) {
+  static Optional<Hint> suggestRebuild(WheelsWithSameFindings group) {
     String command =
-        group.first().hasInputs(UsedRebuildInputs.Kind.PUBLISHED)
+        group.firstResult().hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
             ? "with a compiler installed, run asaman verify "
-                + group.first().artifact().release().map(ShellQuoter::quote).orElse("NAME==VERSION")
+                + group
+                    .firstResult()
+                    .artifact()
+                    .release()
+                    .map(ShellQuoter::quote)
+                    .orElse("NAME==VERSION")
                 + ". If that matches, accept the finding."
             : "run asaman verify without --quick.";
     return Optional.of(Hint.of("A rebuild may explain it: " + command))
@@ -56,13 +70,14 @@ record VerificationFailureHints(
   }
 
   private static boolean rebuildMayHelp(WheelsWithSameFindings group) {
-    return group.word() == VerificationResultLabel.UNEXPLAINED
-        || (group.repository().isPresent()
-            && group.first().outcome() instanceof QuickCheckResult
-            && !group.files().stream().allMatch(VerificationFinding::expected));
+    return group.resultLabel() == VerificationResultLabel.UNEXPLAINED
+        || (group.repositoryResult().isPresent()
+            && group.firstResult().wheelComparison() instanceof QuickCheckResult
+            && !group.findings().stream().allMatch(VerificationFinding::existsInReference));
   }
 
-  private static Optional<Hint> hint(GitRepositoryCheckResult.Reason reason) {
+  private static Optional<Hint> suggestRepositoryFix(
+      GitRepositoryCheckResult.ProblemReason reason) {
     return switch (reason) {
       case NO_REPOSITORY, OTHER_REPOSITORY ->
           Optional.of(

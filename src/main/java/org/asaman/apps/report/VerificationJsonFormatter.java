@@ -34,156 +34,178 @@ import org.asaman.proof.verify.WheelVerificationResultJson;
 public final class VerificationJsonFormatter {
   private VerificationJsonFormatter() {}
 
-  public static String of(String program, VerificationReport report) {
+  public static String format(String programVersion, VerificationReport report) {
     VerificationRunResult run = report.run();
     VerificationCoverage coverage = run.coverage();
-    IdentityHashMap<WheelWithPolicyDecisions, Integer> places = new IdentityHashMap<>();
-    List<DecidedJson> worstFirst = new ArrayList<>();
-    Map<String, String> meanings = new TreeMap<>();
-    Stream<WheelWithPolicyDecisions> failing =
-        report.failures().stream().flatMap(one -> one.wheels().stream());
-    for (WheelWithPolicyDecisions wheel : Stream.concat(failing, run.entries().stream()).toList()) {
-      if (places.putIfAbsent(wheel, places.size()) == null) {
-        worstFirst.add(DecidedJson.of(wheel));
+    IdentityHashMap<WheelWithPolicyDecisions, Integer> wheelIndexes = new IdentityHashMap<>();
+    List<WheelEntryJson> wheelsBySeverity = new ArrayList<>();
+    Map<String, String> causeDescriptions = new TreeMap<>();
+    Stream<WheelWithPolicyDecisions> failingWheels =
+        report.failures().stream().flatMap(group -> group.wheels().stream());
+    for (WheelWithPolicyDecisions wheel :
+        Stream.concat(failingWheels, run.evaluatedWheels().stream()).toList()) {
+      if (wheelIndexes.putIfAbsent(wheel, wheelIndexes.size()) == null) {
+        wheelsBySeverity.add(WheelEntryJson.of(wheel));
       }
       wheel
           .result()
-          .outcome()
+          .wheelComparison()
           .causes()
-          .forEach(one -> meanings.put(one.toString(), one.sentence()));
+          .forEach(cause -> causeDescriptions.put(cause.toString(), cause.description()));
     }
-    Map<String, Object> document = JsonReportFormatter.document("asaman/verify/1", program);
+    Map<String, Object> document =
+        JsonReportFormatter.createDocument("asaman/verify/1", programVersion);
     document.put("verdict", run.passes() ? "pass" : "fail");
     document.put("summary", report.summary());
     document.put("counts", report.counts());
     document.put(
-        "failures", report.failures().stream().map(one -> GroupJson.of(one, places)).toList());
-    document.put("causes", meanings);
-    document.put("wheels", worstFirst);
-    document.put("exceptions", run.exceptions().stream().map(ExceptionJson::of).toList());
+        "failures",
+        report.failures().stream().map(group -> FailureGroupJson.of(group, wheelIndexes)).toList());
+    document.put("causes", causeDescriptions);
+    document.put("wheels", wheelsBySeverity);
+    document.put("exceptions", run.usedAllowEntries().stream().map(AllowEntryJson::of).toList());
     document.put(
         "stale-exceptions",
-        report.stale().stream().map(stale -> ExceptionJson.of(stale.exception())).toList());
-    document.put("python", coverage.python());
-    document.put("left-out", coverage.leftOut());
-    document.put("left-out-summary", VerificationCoverageFormatter.leftOut(coverage));
+        report.obsoleteAllowEntries().stream()
+            .map(obsoleteEntry -> AllowEntryJson.of(obsoleteEntry.allowEntry()))
+            .toList());
+    document.put("python", coverage.pythonVersion());
+    document.put("left-out", coverage.skippedItems());
+    document.put("left-out-summary", VerificationCoverageFormatter.describeSkippedItems(coverage));
     document.put("skipped-groups", coverage.skippedGroups());
-    coverage.since().ifPresent(since -> document.put("since", since));
-    coverage.wheelFolder().ifPresent(folder -> document.put("wheel-folder", folder.toString()));
-    return JsonReportFormatter.text(document);
+    coverage.baseline().ifPresent(since -> document.put("since", since));
+    coverage
+        .wheelDirectory()
+        .ifPresent(directory -> document.put("wheel-folder", directory.toString()));
+    return JsonReportFormatter.serialize(document);
   }
 
   /// @param wheels their places in the list of wheels
-  record GroupJson(
+  record FailureGroupJson(
       List<Integer> wheels,
       VerificationResultLabel outcome,
       String summary,
       List<FindingPreviewLineSelector.Line> preview) {
-    static GroupJson of(
-        WheelsWithSameFindings group, Map<WheelWithPolicyDecisions, Integer> places) {
-      return new GroupJson(
-          group.wheels().stream().map(wheel -> places.getOrDefault(wheel, 0)).toList(),
-          group.word(),
+    static FailureGroupJson of(
+        WheelsWithSameFindings group, Map<WheelWithPolicyDecisions, Integer> wheelIndexes) {
+      return new FailureGroupJson(
+          group.wheels().stream().map(wheel -> wheelIndexes.getOrDefault(wheel, 0)).toList(),
+          group.resultLabel(),
           group.summary(),
-          group.files().isEmpty()
+          group.findings().isEmpty()
               ? List.of()
-              : FindingPreviewLineSelector.of(
-                  group.files().getFirst(), FindingPreviewLineSelector.STORED));
+              : FindingPreviewLineSelector.selectLines(
+                  group.findings().getFirst(), FindingPreviewLineSelector.MAX_LINES_IN_JSON));
     }
   }
 
   /// The findings that are not accepted, by their paths in `members`, `contents` and `repository`.
-  record OpenJson(
+  record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
-    static OpenJson of(WheelWithPolicyDecisions wheel) {
-      WheelToSdistStageResult open = wheel.wheel().open();
-      return new OpenJson(
-          open instanceof QuickCheckResult ? List.of() : paths(open),
-          open instanceof QuickCheckResult ? paths(open) : List.of(),
-          paths(
+    static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {
+      WheelToSdistStageResult unacceptedResult = wheel.wheelDecision().remainingResult();
+      return new UnacceptedFindingsJson(
+          unacceptedResult instanceof QuickCheckResult
+              ? List.of()
+              : listFindingPaths(unacceptedResult),
+          unacceptedResult instanceof QuickCheckResult
+              ? listFindingPaths(unacceptedResult)
+              : List.of(),
+          listFindingPaths(
               wheel
-                  .source()
-                  .<SdistToCommitStageResult>map(VerificationPolicyDecision::open)
-                  .orElse(wheel.result().source())),
-          wheel.decisions().anyMatch(one -> !one.review().open().isEmpty()));
+                  .repositoryDecision()
+                  .<SdistToCommitStageResult>map(VerificationPolicyDecision::remainingResult)
+                  .orElse(wheel.result().commitComparison())),
+          wheel
+              .decisions()
+              .anyMatch(decision -> !decision.violations().unacceptedViolations().isEmpty()));
     }
 
-    private static List<String> paths(VerificationStageResult outcome) {
-      return outcome.withoutNotes().stream().map(VerificationFinding::member).toList();
+    private static List<String> listFindingPaths(VerificationStageResult outcome) {
+      return outcome.findingsWithoutNotes().stream().map(VerificationFinding::path).toList();
     }
   }
 
   record NoteJson(String member, String what, List<FindingPreviewLineSelector.Line> preview) {
     static NoteJson of(VerificationFinding note) {
       return new NoteJson(
-          note.member(),
-          ResultAndFindingFormatter.what(note),
-          FindingPreviewLineSelector.of(note, FindingPreviewLineSelector.STORED));
+          note.path(),
+          ResultAndFindingFormatter.describeFinding(note),
+          FindingPreviewLineSelector.selectLines(
+              note, FindingPreviewLineSelector.MAX_LINES_IN_JSON));
     }
   }
 
-  record AcceptedJson(AcceptedFinding.Check check, String member, String decision, String reason) {
-    static AcceptedJson of(PolicyViolation objection, AcceptedFinding by) {
-      return new AcceptedJson(
-          objection.check(),
-          objection.finding().map(VerificationFinding::member).orElse(""),
-          by.describeSubject(),
-          by.reason());
+  record AcceptedFindingJson(
+      AcceptedFinding.Check check, String member, String decision, String reason) {
+    static AcceptedFindingJson of(PolicyViolation violation, AcceptedFinding acceptedFinding) {
+      return new AcceptedFindingJson(
+          violation.check(),
+          violation.finding().map(VerificationFinding::path).orElse(""),
+          acceptedFinding.describeSubject(),
+          acceptedFinding.reason());
     }
   }
 
-  record DecidedJson(
+  record WheelEntryJson(
       @JsonUnwrapped WheelVerificationResultJson wheel,
       VerificationResultLabel outcome,
       List<NoteJson> notes,
       List<NoteJson> news,
-      List<AcceptedJson> accepted,
-      OpenJson open,
+      List<AcceptedFindingJson> accepted,
+      UnacceptedFindingsJson open,
       boolean counted,
       String decision,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AllowEntryJson> exception,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StageDecisionsJson> decisions,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> inputs) {
-    static DecidedJson of(WheelWithPolicyDecisions wheel) {
+    static WheelEntryJson of(WheelWithPolicyDecisions wheel) {
       WheelVerificationResult result = wheel.result();
-      VerificationPolicyDecision<?> overall = wheel.overall();
-      return new DecidedJson(
+      VerificationPolicyDecision<?> overallDecision = wheel.overallDecision();
+      return new WheelEntryJson(
           WheelVerificationResultJson.of(result),
-          result.outcome().word(),
+          result.wheelComparison().label(),
           result.notes().stream().map(NoteJson::of).toList(),
-          result.publication().news().stream().map(NoteJson::of).toList(),
-          wheel.accepted().map(one -> AcceptedJson.of(one.getKey(), one.getValue())).toList(),
-          OpenJson.of(wheel),
+          result.publication().newCapabilities().stream().map(NoteJson::of).toList(),
+          wheel
+              .acceptedViolations()
+              .map(entry -> AcceptedFindingJson.of(entry.getKey(), entry.getValue()))
+              .toList(),
+          UnacceptedFindingsJson.of(wheel),
           VerificationResultCounts.isWheel(wheel),
-          word(overall),
-          overall.ruling() == PolicyDecisionStatus.ALLOWED
-              ? Optional.of(ExceptionJson.of(overall.exceptions().getLast()))
+          formatDecision(overallDecision),
+          overallDecision.status() == PolicyDecisionStatus.ALLOWED
+              ? Optional.of(AllowEntryJson.of(overallDecision.allowEntries().getLast()))
               : Optional.empty(),
-          wheel.source().map(source -> new Decisions(word(wheel.wheel()), word(source))),
-          result.attempt().inputs().map(used -> used.kind().toString()));
+          wheel
+              .repositoryDecision()
+              .map(source ->
+                  new StageDecisionsJson(
+                      formatDecision(wheel.wheelDecision()), formatDecision(source))),
+          result.localRebuild().inputs().map(rebuildInputs -> rebuildInputs.kind().toString()));
     }
   }
 
-  record Decisions(String wheel, String repository) {}
+  record StageDecisionsJson(String wheel, String repository) {}
 
-  record ExceptionJson(
+  record AllowEntryJson(
       @JsonProperty("package") String subject,
       VerificationResultLabel result,
       Optional<String> sha256,
       String reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
-    static ExceptionJson of(VerificationConfig.AllowEntry exception) {
-      return new ExceptionJson(
-          exception.requirement(),
-          exception.result(),
-          exception.sha256(),
-          exception.reason(),
-          exception.paths().stream().map(PathGlob::text).toList());
+    static AllowEntryJson of(VerificationConfig.AllowEntry allowEntry) {
+      return new AllowEntryJson(
+          allowEntry.requirement(),
+          allowEntry.result(),
+          allowEntry.sha256(),
+          allowEntry.reason(),
+          allowEntry.paths().stream().map(PathGlob::text).toList());
     }
   }
 
-  private static String word(VerificationPolicyDecision<?> decision) {
-    return switch (decision.ruling()) {
+  private static String formatDecision(VerificationPolicyDecision<?> decision) {
+    return switch (decision.status()) {
       case PASSES -> "passes";
       case ALLOWED, ACCEPTED -> "allowed";
       case FAILS -> "fails";

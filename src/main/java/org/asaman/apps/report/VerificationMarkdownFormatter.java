@@ -16,147 +16,156 @@ import org.asaman.proof.model.VerificationFinding;
 public final class VerificationMarkdownFormatter {
   /// GitHub drops a job summary of more than 1 MiB. No wheel starts after this many characters, and
   /// no block takes much more than half of them.
-  private static final int BUDGET = 100_000;
+  private static final int SOFT_LIMIT_CHARS = 100_000;
 
   private static final int MAX_WHEELS = 40;
   private static final int MAX_FILES = 10;
-  private static final int MAX_LINES = 15;
+  private static final int MAX_PREVIEW_LINES = 15;
   private static final Pattern BACKTICKS = Pattern.compile("`+");
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder output = new StringBuilder();
 
   private VerificationMarkdownFormatter() {}
 
   /// Writes the report.
 
-  public static String of(VerificationReport report) {
-    VerificationMarkdownFormatter page = new VerificationMarkdownFormatter();
-    page.paragraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
+  public static String format(VerificationReport report) {
+    VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
+    formatter.appendParagraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
     List<String> summary = new ArrayList<>(report.summary());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
-    page.block("text", summary);
-    List<WheelsWithSameFindings> failures = report.blocks();
-    int shown = 0;
-    while (shown < Math.min(failures.size(), MAX_WHEELS) && page.text.length() < BUDGET) {
-      page.show(failures.get(shown++));
+    formatter.appendCodeBlock("text", summary);
+    List<WheelsWithSameFindings> failures = report.failuresByRelease();
+    int shownCount = 0;
+    while (shownCount < Math.min(failures.size(), MAX_WHEELS)
+        && formatter.output.length() < SOFT_LIMIT_CHARS) {
+      formatter.appendFailure(failures.get(shownCount++));
     }
-    if (shown < failures.size()) {
-      page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
+    if (shownCount < failures.size()) {
+      formatter.appendParagraph(
+          "And " + (failures.size() - shownCount) + " more; `--html FILE` shows all.");
     }
-    report.withoutSdist().ifPresent(line -> page.paragraph(code(line)));
-    page.advise(VerificationFailureHints.on(report.failures()));
-    page.listVerified(report.verified());
-    return page.text.toString();
+    report
+        .formatMissingSdistSummary()
+        .ifPresent(line -> formatter.appendParagraph(formatCodeSpan(line)));
+    formatter.appendHints(VerificationFailureHints.forFailures(report.failures()));
+    formatter.appendVerifiedReleases(report.formatVerifiedReleases());
+    return formatter.output.toString();
   }
 
-  private void show(WheelsWithSameFindings group) {
+  private void appendFailure(WheelsWithSameFindings group) {
 
-    paragraph("### " + code(group.subject()) + ": " + group.word());
-    String place =
+    appendParagraph("### " + formatCodeSpan(group.subject()) + ": " + group.resultLabel());
+    String location =
         Stream.concat(
-                group.listedAt().map(LineLocation::toString).stream(), Stream.of(group.names()))
+                group.requirementLocation().map(LineLocation::toString).stream(),
+                Stream.of(group.formatFileNames()))
             .filter(part -> !part.isEmpty())
-            .map(VerificationMarkdownFormatter::code)
+            .map(VerificationMarkdownFormatter::formatCodeSpan)
             .collect(Collectors.joining(", "));
-    if (!place.isEmpty()) {
-      paragraph("In " + place);
+    if (!location.isEmpty()) {
+      appendParagraph("In " + location);
     }
-    group.source().ifPresent(source -> paragraph(code(source)));
-    group.hook().ifPresent(hook -> paragraph(code(hook)));
-    List<VerificationFinding> files = group.files();
+    group.formatRepositoryAndCommit().ifPresent(source -> appendParagraph(formatCodeSpan(source)));
+    group
+        .formatBuildHookNote()
+        .ifPresent(buildHookNote -> appendParagraph(formatCodeSpan(buildHookNote)));
+    List<VerificationFinding> findings = group.findings();
     if (group.needsSummary()) {
-      paragraph(code(group.summary()));
+      appendParagraph(formatCodeSpan(group.summary()));
     }
-    List<List<VerificationFinding>> folders = FindingExcerptFormatter.byFolder(files);
-    for (List<VerificationFinding> alike :
-        folders.subList(0, Math.min(folders.size(), MAX_FILES))) {
-      VerificationFinding finding = alike.getFirst();
-      paragraph(code(FindingExcerptFormatter.headline(alike)));
+    List<List<VerificationFinding>> findingGroups =
+        FindingExcerptFormatter.groupByDirectory(findings);
+    for (List<VerificationFinding> similarFindings :
+        findingGroups.subList(0, Math.min(findingGroups.size(), MAX_FILES))) {
+      VerificationFinding finding = similarFindings.getFirst();
+      appendParagraph(formatCodeSpan(FindingExcerptFormatter.formatHeadline(similarFindings)));
       List<FindingPreviewLineSelector.Line> lines =
-          FindingPreviewLineSelector.of(finding, MAX_LINES + 1);
-      boolean diff = lines.stream().anyMatch(line -> !line.published());
-      block(
-          diff ? "diff" : finding.member().endsWith(".py") ? "python" : "text",
+          FindingPreviewLineSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
+      boolean isDiff = lines.stream().anyMatch(line -> !line.published());
+      appendCodeBlock(
+          isDiff ? "diff" : finding.path().endsWith(".py") ? "python" : "text",
           lines.stream()
-              .limit(MAX_LINES)
-              .map(line -> (!diff ? "" : line.published() ? "+" : "-") + line.text())
+              .limit(MAX_PREVIEW_LINES)
+              .map(line -> (!isDiff ? "" : line.published() ? "+" : "-") + line.text())
               .toList());
-      if (lines.size() > MAX_LINES) {
-        paragraph("There are more lines; `asaman verify -v` shows the file.");
+      if (lines.size() > MAX_PREVIEW_LINES) {
+        appendParagraph("There are more lines; `asaman verify -v` shows the file.");
       }
     }
-    if (folders.size() > MAX_FILES) {
-      paragraph(
-          code(
-              FindingExcerptFormatter.more(
-                  folders.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
+    if (findingGroups.size() > MAX_FILES) {
+      appendParagraph(
+          formatCodeSpan(
+              FindingExcerptFormatter.formatOmittedFiles(
+                  findingGroups.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
     }
   }
 
-  private void advise(VerificationFailureHints advice) {
-    advice.rebuild().map(Hint::oneLine).ifPresent(this::paragraph);
-    advice.hints().forEach(hint -> paragraph(hint.oneLine()));
-    for (String id : advice.rules()) {
-      paragraph(
+  private void appendHints(VerificationFailureHints hints) {
+    hints.rebuildHint().map(Hint::oneLine).ifPresent(this::appendParagraph);
+    hints.repositoryHints().forEach(hint -> appendParagraph(hint.oneLine()));
+    for (String id : hints.ruleIds()) {
+      appendParagraph(
           "**"
               + id
               + "** (`"
-              + FindingTypeDocumentation.link(id)
+              + FindingTypeDocumentation.formatManualLink(id)
               + "`): "
-              + FindingTypeDocumentation.of(id).orElseThrow().text());
+              + FindingTypeDocumentation.findById(id).orElseThrow().meaningAndAdvice());
     }
-    if (advice.accept()) {
-      paragraph(VerificationFailureHints.ACCEPT);
+    if (hints.canAccept()) {
+      appendParagraph(VerificationFailureHints.ACCEPT_HINT);
     }
   }
 
-  private void listVerified(List<String> releases) {
+  private void appendVerifiedReleases(List<String> releases) {
     if (!releases.isEmpty()) {
-      paragraph("### Verified against their repositories");
-      block("text", releases.stream().limit(MAX_WHEELS).toList());
+      appendParagraph("### Verified against their repositories");
+      appendCodeBlock("text", releases.stream().limit(MAX_WHEELS).toList());
     }
     if (releases.size() > MAX_WHEELS) {
-      paragraph("And " + (releases.size() - MAX_WHEELS) + " more; `--html FILE` shows all.");
+      appendParagraph("And " + (releases.size() - MAX_WHEELS) + " more; `--html FILE` shows all.");
     }
   }
 
-  private void paragraph(String markdown) {
-    text.append(markdown).append("\n\n");
+  private void appendParagraph(String markdown) {
+    output.append(markdown).append("\n\n");
   }
 
-  private void block(String language, List<String> lines) {
+  private void appendCodeBlock(String language, List<String> lines) {
     StringBuilder body = new StringBuilder();
-    int shown = 0;
-    while (shown < lines.size() && body.length() < BUDGET / 2) {
-      body.append(visible(lines.get(shown++))).append('\n');
+    int shownCount = 0;
+    while (shownCount < lines.size() && body.length() < SOFT_LIMIT_CHARS / 2) {
+      body.append(sanitizeLine(lines.get(shownCount++))).append('\n');
     }
-    if (shown > 0) {
-      String fence = fence(body.toString(), 3);
-      paragraph(fence + language + "\n" + body + fence);
+    if (shownCount > 0) {
+      String fence = createFence(body.toString(), 3);
+      appendParagraph(fence + language + "\n" + body + fence);
     }
-    if (shown < lines.size()) {
-      paragraph("And " + (lines.size() - shown) + " more lines; the text report has them.");
+    if (shownCount < lines.size()) {
+      appendParagraph(
+          "And " + (lines.size() - shownCount) + " more lines; the text report has them.");
     }
   }
 
-  private static String code(String untrusted) {
-    String body = visible(untrusted);
-    String fence = fence(body, 1);
+  private static String formatCodeSpan(String untrustedText) {
+    String body = sanitizeLine(untrustedText);
+    String fence = createFence(body, 1);
     return fence + " " + body + " " + fence;
   }
 
   /// Renderers limit the length of a fence, so long runs of backticks are broken up.
-  private static String visible(String line) {
+  private static String sanitizeLine(String line) {
     return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
   }
 
-  private static String fence(String body, int least) {
+  private static String createFence(String body, int minBackticks) {
     return "`"
         .repeat(
             BACKTICKS
                 .matcher(body)
                 .results()
-                .mapToInt(run -> run.group().length() + 1)
-                .reduce(least, Math::max));
+                .mapToInt(backtickRun -> backtickRun.group().length() + 1)
+                .reduce(minBackticks, Math::max));
   }
 }

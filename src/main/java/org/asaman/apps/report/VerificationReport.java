@@ -24,55 +24,59 @@ import org.asaman.proof.policy.WheelWithPolicyDecisions;
 ///
 /// @param summary the lines that say how the run went as a whole
 /// @param failures all that needs a look; what was found comes before what could not be checked
-/// @param repositories a group for each comparison with a repository, the worst first
+/// @param repositoryComparisons a group for each comparison with a repository, the worst first
 public record VerificationReport(
     VerificationRunResult run,
     VerificationResultCounts counts,
     List<String> summary,
     List<WheelsWithSameFindings> failures,
-    List<WheelsWithSameFindings> repositories,
-    List<ObsoleteAllowEntry> stale) {
+    List<WheelsWithSameFindings> repositoryComparisons,
+    List<ObsoleteAllowEntry> obsoleteAllowEntries) {
   public static VerificationReport of(VerificationRunResult run) {
     return of(run, List.of());
   }
 
-  public static VerificationReport of(VerificationRunResult run, List<ObsoleteAllowEntry> stale) {
-    List<WheelsWithSameFindings> repositories =
-        WheelsWithSameFindings.ofRepositories(run.entries());
+  public static VerificationReport of(
+      VerificationRunResult run, List<ObsoleteAllowEntry> obsoleteAllowEntries) {
+    List<WheelsWithSameFindings> repositoryComparisons =
+        WheelsWithSameFindings.groupByRepositoryResult(run.evaluatedWheels());
     List<WheelsWithSameFindings> failures =
         Stream.concat(
-                WheelsWithSameFindings.ofFailingWheels(run.entries()),
-                repositories.stream().filter(group -> group.decision().fails()))
+                WheelsWithSameFindings.groupFailingWheels(run.evaluatedWheels()),
+                repositoryComparisons.stream().filter(group -> group.decision().fails()))
             .sorted(WheelsWithSameFindings.WORST_FIRST)
             .toList();
     VerificationResultCounts counts = VerificationResultCounts.of(run);
     return new VerificationReport(
         run,
         counts,
-        VerificationSummaryFormatter.of(run, counts, repositories),
+        VerificationSummaryFormatter.formatLines(run, counts, repositoryComparisons),
         failures,
-        repositories,
-        stale);
+        repositoryComparisons,
+        obsoleteAllowEntries);
   }
 
-  /// The failures as people read them: one for each release, but for those of [#withoutSdist].
-  List<WheelsWithSameFindings> blocks() {
-    boolean listed = withoutSdist().isPresent();
-    return WheelsWithSameFindings.byRelease(
-        failures.stream().filter(group -> !listed || !group.onlyLacksSdist()).toList());
+  /// The failures as people read them: one for each release, but for those of
+  /// [#formatMissingSdistSummary].
+  List<WheelsWithSameFindings> failuresByRelease() {
+    boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
+    return WheelsWithSameFindings.mergeByRelease(
+        failures.stream()
+            .filter(group -> !hasMissingSdistSummary || !group.onlyLacksSdist())
+            .toList());
   }
 
   /// One line for the releases that have no sdist, if there are several.
-  Optional<String> withoutSdist() {
+  Optional<String> formatMissingSdistSummary() {
     List<String> names =
         failures.stream()
             .filter(WheelsWithSameFindings::onlyLacksSdist)
             .map(group ->
                 group.subject()
                     + group
-                        .first()
+                        .firstResult()
                         .publication()
-                        .earlierSdist()
+                        .lastVersionWithSdist()
                         .map(version -> " (" + version + " had one)")
                         .orElse(""))
             .distinct()
@@ -83,49 +87,54 @@ public record VerificationReport(
   }
 
   /// Whether its release has other wheels in the run, so that a report must name the file.
-  boolean hasSiblings(DistributionFileId wheel) {
-    return !wheel.filename().isEmpty() && counts.byRelease().getOrDefault(wheel.subject(), 0L) > 1;
+  boolean hasOtherWheelsInRelease(DistributionFileId wheel) {
+    return !wheel.filename().isEmpty()
+        && counts.byRelease().getOrDefault(wheel.displayName(), 0L) > 1;
   }
 
   /// A line for each verified release, with its repository and commit.
-  List<String> verified() {
-    return repositories.stream()
-        .filter(group -> group.decision().ruling() == PolicyDecisionStatus.PASSES)
+  List<String> formatVerifiedReleases() {
+    return repositoryComparisons.stream()
+        .filter(group -> group.decision().status() == PolicyDecisionStatus.PASSES)
         .map(group ->
             group.subject()
                 + ": "
                 + group
-                    .repository()
+                    .repositoryResult()
                     .flatMap(GitRepositoryCheckResult::source)
                     .orElseThrow()
-                    .sentence())
+                    .describe())
         .distinct()
         .toList();
   }
 
   public List<Message> warnings() {
-    return stale.stream().map(VerificationReport::warning).distinct().toList();
+    return obsoleteAllowEntries.stream()
+        .map(VerificationReport::formatObsoleteEntryWarning)
+        .distinct()
+        .toList();
   }
 
-  private static Message warning(ObsoleteAllowEntry stale) {
-    String why =
-        switch (stale.why()) {
+  private static Message formatObsoleteEntryWarning(ObsoleteAllowEntry obsoleteEntry) {
+    String reason =
+        switch (obsoleteEntry.reason()) {
           case OTHER_RESULT -> "the wheel has another result now";
           case OTHER_VERSION -> "your file lists another version";
           case REMOVED -> "the package is not in the lock file";
         };
     return Message.of(
             "the exception for %s (%s) no longer applies"
-                .formatted(stale.exception().requirement(), stale.exception().result()),
+                .formatted(
+                    obsoleteEntry.allowEntry().requirement(), obsoleteEntry.allowEntry().result()),
             Hint.of("remove it"))
-        .withCause(why);
+        .withCause(reason);
   }
 
   /// What fails, with one report for each package, the worst first.
-  public List<VerificationReport> byPackage() {
-    return WheelsWithSameFindings.alike(
+  public List<VerificationReport> splitFailuresByPackage() {
+    return WheelsWithSameFindings.groupBy(
             failures.stream().flatMap(group -> group.wheels().stream()),
-            wheel -> wheel.result().artifact().project())
+            wheel -> wheel.result().artifact().normalizedName())
         .map(wheels ->
             of(
                 new VerificationRunResult(
@@ -135,58 +144,70 @@ public record VerificationReport(
 
   /// Everything that is known of one link.
   ///
-  /// @param expected what the published file was compared with
-  record Detail(
+  /// @param referenceLabel what the published file was compared with
+  record ComparisonDetail(
       String title,
       String filename,
-      String expected,
+      String referenceLabel,
       List<String> lines,
       List<VerificationFinding> findings) {}
 
-  List<Detail> details() {
+  List<ComparisonDetail> details() {
     return Stream.concat(
-            run.entries().stream()
-                .map(this::detail)
-                .filter(one -> !one.lines().isEmpty() || !one.findings().isEmpty()),
-            repositories.stream().map(VerificationReport::detail))
+            run.evaluatedWheels().stream()
+                .map(this::describeWheelComparison)
+                .filter(detail -> !detail.lines().isEmpty() || !detail.findings().isEmpty()),
+            repositoryComparisons.stream().map(VerificationReport::describeRepositoryComparison))
         .toList();
   }
 
-  private Detail detail(WheelWithPolicyDecisions decided) {
-    WheelVerificationResult wheel = decided.result();
+  private ComparisonDetail describeWheelComparison(WheelWithPolicyDecisions entry) {
+    WheelVerificationResult wheel = entry.result();
     DistributionFileId file = wheel.artifact();
     List<String> lines = new ArrayList<>();
     wheel
         .publication()
         .publisher()
         .filter(publisher -> !publisher.name().isEmpty())
-        .ifPresent(
-            name -> lines.add("published by " + name + ", as the index says (not verified)"));
+        .ifPresent(publisher ->
+            lines.add("published by " + publisher + ", as the index says (not verified)"));
     wheel.votes().map(TrustedBuilderVotes::toString).ifPresent(lines::add);
-    lines.addAll(wheel.outcome().remarks());
+    lines.addAll(wheel.wheelComparison().remarks());
     for (VerificationFinding note : wheel.notes()) {
-      lines.add("note: " + FindingExcerptFormatter.headline(note));
-      FindingExcerptFormatter.preview(note, FindingPreviewLineSelector.STORED)
-          .forEach(code -> lines.add("  " + code));
+      lines.add("note: " + FindingExcerptFormatter.formatHeadline(note));
+      FindingExcerptFormatter.formatPreview(note, FindingPreviewLineSelector.MAX_LINES_IN_JSON)
+          .forEach(previewLine -> lines.add("  " + previewLine));
     }
     String title =
-        (hasSiblings(file) ? file.filename() : file.subject()) + ": " + wheel.outcome().word();
-    String expected = wheel.outcome() instanceof RebuildCheckResult ? "rebuilt" : "source";
-    return new Detail(
-        title, file.filename(), expected, lines, decided.wheel().open().withoutNotes());
+        (hasOtherWheelsInRelease(file) ? file.filename() : file.displayName())
+            + ": "
+            + wheel.wheelComparison().label();
+    String referenceLabel =
+        wheel.wheelComparison() instanceof RebuildCheckResult ? "rebuilt" : "source";
+    return new ComparisonDetail(
+        title,
+        file.filename(),
+        referenceLabel,
+        lines,
+        entry.wheelDecision().remainingResult().findingsWithoutNotes());
   }
 
-  private static Detail detail(WheelsWithSameFindings release) {
-    GitRepositoryCheckResult outcome = release.first().repository().orElseThrow();
-    List<String> lines = new ArrayList<>(release.source().stream().toList());
-    outcome.obstacles().forEach(one -> lines.add(one.sentence()));
+  private static ComparisonDetail describeRepositoryComparison(WheelsWithSameFindings release) {
+    GitRepositoryCheckResult outcome = release.firstResult().repositoryCheck().orElseThrow();
+    List<String> lines = new ArrayList<>(release.formatRepositoryAndCommit().stream().toList());
+    outcome.problems().forEach(obstacle -> lines.add(obstacle.describe()));
     outcome.remarks().forEach(remark -> lines.add("note: " + remark));
-    List<VerificationFinding> files =
+    List<VerificationFinding> findings =
         outcome
-            .without(release.decision().review().acceptedFindings()::contains, _ -> false)
-            .files();
-    return new Detail(
-        release.subject() + ": " + outcome.word(), release.names(), "commit", lines, files);
+            .withoutAccepted(
+                release.decision().violations().acceptedFindings()::contains, _ -> false)
+            .blockingFindings();
+    return new ComparisonDetail(
+        release.subject() + ": " + outcome.label(),
+        release.formatFileNames(),
+        "commit",
+        lines,
+        findings);
   }
 
   boolean passes() {

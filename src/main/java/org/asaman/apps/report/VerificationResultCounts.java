@@ -29,36 +29,37 @@ public record VerificationResultCounts(
     @JsonIgnore Map<String, Long> byRelease) {
   static VerificationResultCounts of(VerificationRunResult run) {
     List<WheelWithPolicyDecisions> wheels =
-        run.entries().stream().filter(VerificationResultCounts::isWheel).toList();
+        run.evaluatedWheels().stream().filter(VerificationResultCounts::isWheel).toList();
     Map<VerificationResultLabel, Long> results = new EnumMap<>(VerificationResultLabel.class);
-    wheels.forEach(wheel -> results.merge(wheel.result().outcome().word(), 1L, Long::sum));
+    wheels.forEach(wheel -> results.merge(wheel.result().wheelComparison().label(), 1L, Long::sum));
     return new VerificationResultCounts(
         wheels.size(),
         wheels.stream().filter(WheelWithPolicyDecisions::fails).count(),
         wheels.stream()
-            .filter(wheel -> wheel.result().outcome() instanceof QuickCheckResult)
+            .filter(wheel -> wheel.result().wheelComparison() instanceof QuickCheckResult)
             .count(),
         results,
         run.results().stream()
             .collect(
-                Collectors.groupingBy(WheelVerificationResult::subject, Collectors.counting())));
+                Collectors.groupingBy(
+                    WheelVerificationResult::displayName, Collectors.counting())));
   }
 
-  long with(VerificationResultLabel result) {
+  long countWithResult(VerificationResultLabel result) {
     return results.getOrDefault(result, 0L);
   }
 
   static boolean isWheel(WheelWithPolicyDecisions entry) {
-    return entry.wheel().ruling() != PolicyDecisionStatus.NOT_COUNTED
+    return entry.wheelDecision().status() != PolicyDecisionStatus.NOT_COUNTED
         && !DistributionFileId.isSdist(entry.result().artifact().filename())
-        && !isStray(entry.result());
+        && !isNonPackageFailure(entry.result());
   }
 
   /// Whether it stands for a generated file, or for installed files that belong to no package.
-  static boolean isStray(WheelVerificationResult entry) {
-    return (entry.result() == WheelMatchLevel.DIFFERS
+  static boolean isNonPackageFailure(WheelVerificationResult entry) {
+    return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()
-            || entry.has(MismatchOrFailureCause.NOT_IN_PLAN))
+            || entry.hasCause(MismatchOrFailureCause.NOT_IN_PLAN))
         && entry.artifact().version().isEmpty();
   }
 }

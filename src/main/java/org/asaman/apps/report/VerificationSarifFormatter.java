@@ -28,92 +28,99 @@ import tools.jackson.databind.node.ObjectNode;
 /// A verification as SARIF 2.1.0: a result for each file that needs a look, at the line that asks
 /// for its wheel.
 public final class VerificationSarifFormatter {
-  private static final int MAX_FILES = 100;
-  private static final int MAX_LINES = 3;
-  private static final int WIDTH = 500;
+  private static final int MAX_FILES_PER_FAILURE = 100;
+  private static final int MAX_PREVIEW_LINES = 3;
+  private static final int MAX_LINE_CHARS = 500;
 
   /// GitHub shows this many, and refuses a file with five times as many.
   private static final int MAX_RESULTS = 5_000;
 
   private final List<Alert> alerts = new ArrayList<>();
-  private final Map<String, Integer> fingerprints = new HashMap<>();
-  private final SarifLocationResolver places;
+  private final Map<String, Integer> fingerprintCounts = new HashMap<>();
+  private final SarifLocationResolver locationResolver;
 
   /// A result, with what its file can do. A setting has no such file.
-  private record Alert(SarifRule rule, Optional<FileExecutionRisk> role, ObjectNode result) {
+  private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode result) {
     /// Settings come first: they are few, and nothing else tells of them.
     static final Comparator<Alert> WORST_FIRST =
-        Comparator.comparing((Alert alert) -> alert.role.isPresent())
-            .thenComparing(alert -> alert.role.orElse(FileExecutionRisk.DATA));
+        Comparator.comparing((Alert alert) -> alert.risk.isPresent())
+            .thenComparing(alert -> alert.risk.orElse(FileExecutionRisk.DATA));
   }
 
-  private VerificationSarifFormatter(SarifLocationResolver places) {
-    this.places = places;
+  private VerificationSarifFormatter(SarifLocationResolver locationResolver) {
+    this.locationResolver = locationResolver;
   }
 
   /// Writes the log.
   ///
-  /// @param folder where the command runs; paths are relative to its repository, or else to it
-  public static String of(String program, VerificationReport report, Path folder) {
-    VerificationSarifFormatter sarif =
-        new VerificationSarifFormatter(SarifLocationResolver.around(folder));
-    report.failures().forEach(sarif::add);
-    report.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
-    ObjectNode log =
+  /// @param workingDirectory where the command runs; paths are relative to its repository, or else
+  ///   to it
+  public static String format(
+      String programVersion, VerificationReport report, Path workingDirectory) {
+    VerificationSarifFormatter formatter =
+        new VerificationSarifFormatter(SarifLocationResolver.forWorkingDirectory(workingDirectory));
+    report.failures().forEach(formatter::addFailureAlerts);
+    report
+        .coverage()
+        .baseline()
+        .ifPresent(since -> since.settings().forEach(formatter::addLoosenedSettingAlert));
+    ObjectNode sarifLog =
         JsonMapper.shared()
             .createObjectNode()
             .put("$schema", "https://json.schemastore.org/sarif-2.1.0.json")
             .put("version", "2.1.0");
-    ObjectNode run = log.putArray("runs").addObject();
+    ObjectNode run = sarifLog.putArray("runs").addObject();
     ArrayNode rules =
         run.putObject("tool")
             .putObject("driver")
             .put("name", "asaman")
-            .put("version", program.replaceFirst("^asaman ", ""))
+            .put("version", programVersion.replaceFirst("^asaman ", ""))
             .putArray("rules");
-    List<Alert> shown = sarif.alerts.stream().sorted(Alert.WORST_FIRST).limit(MAX_RESULTS).toList();
-    Map<String, Alert> worstOfRule = new TreeMap<>();
-    shown.forEach(alert -> worstOfRule.putIfAbsent(alert.rule().id(), alert));
-    worstOfRule.values().forEach(alert -> describe(rules.addObject(), alert));
-    ArrayNode notes =
+    List<Alert> reportedAlerts =
+        formatter.alerts.stream().sorted(Alert.WORST_FIRST).limit(MAX_RESULTS).toList();
+    Map<String, Alert> worstAlertByRuleId = new TreeMap<>();
+    reportedAlerts.forEach(alert -> worstAlertByRuleId.putIfAbsent(alert.rule().id(), alert));
+    worstAlertByRuleId.values().forEach(alert -> putRuleDescription(rules.addObject(), alert));
+    ArrayNode notifications =
         run.putArray("invocations")
             .addObject()
             .put("executionSuccessful", true)
             .putArray("toolExecutionNotifications");
-    Stream.concat(report.summary().stream(), report.verified().stream())
-        .forEach(line -> message(notes.addObject(), "note", List.of(line)));
-    report.warnings().forEach(warning -> message(notes.addObject(), "warning", warning.lines()));
-    int omitted = sarif.alerts.size() - shown.size();
-    if (omitted > 0) {
-      message(
-          notes.addObject(),
+    Stream.concat(report.summary().stream(), report.formatVerifiedReleases().stream())
+        .forEach(line -> putMessage(notifications.addObject(), "note", List.of(line)));
+    report
+        .warnings()
+        .forEach(warning -> putMessage(notifications.addObject(), "warning", warning.lines()));
+    int omittedCount = formatter.alerts.size() - reportedAlerts.size();
+    if (omittedCount > 0) {
+      putMessage(
+          notifications.addObject(),
           "warning",
           List.of(
               "left out: "
-                  + ProblemFormatter.pluralize(omitted, "result")
+                  + ProblemFormatter.pluralize(omittedCount, "result")
                   + "; --json FILE has all"));
     }
-    run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
-    return JsonReportFormatter.text(log);
+    run.putArray("results").addAll(reportedAlerts.stream().map(Alert::result).toList());
+    return JsonReportFormatter.serialize(sarifLog);
   }
 
   /// GitHub reads a severity only from the rule, so that has the one of its worst result.
-  private static void describe(ObjectNode node, Alert worst) {
-    SarifRule rule = worst.rule();
+  private static void putRuleDescription(ObjectNode node, Alert worstAlert) {
+    SarifRule rule = worstAlert.rule();
     node.put("id", rule.id());
     node.putObject("shortDescription").put("text", rule.title());
     node.putObject("fullDescription").put("text", rule.description());
     node.putObject("help").put("text", rule.help());
-    worst.role().ifPresent(role -> rate(node, role));
+    worstAlert.risk().ifPresent(risk -> putSecuritySeverity(node, risk));
   }
 
   /// GitHub calls these scores critical, high and low.
-  private static void rate(ObjectNode owner, FileExecutionRisk role) {
-    owner
-        .putObject("properties")
+  private static void putSecuritySeverity(ObjectNode node, FileExecutionRisk risk) {
+    node.putObject("properties")
         .put(
             "security-severity",
-            switch (role) {
+            switch (risk) {
               case STARTUP -> "9.5";
               case CODE -> "8.0";
               case DATA -> "3.0";
@@ -122,129 +129,150 @@ public final class VerificationSarifFormatter {
         .add("security");
   }
 
-  private void review(LoosenedVerificationSetting change) {
+  private void addLoosenedSettingAlert(LoosenedVerificationSetting change) {
     ObjectNode result =
-        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
-    Optional<SarifLocationResolver.Place> place = places.of(new LineLocation(change.file(), 1));
-    String where = place.isPresent() ? "" : " in " + change.file();
-    message(result, "warning", List.of(change.sentence() + where));
-    place(result.putArray("locations").addObject(), place);
-    identify(result, hash(change.kind().id(), change.subject(), change.after()), "");
-    alerts.add(new Alert(SarifRule.LOOSENED, Optional.empty(), result));
+        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.LOOSENED_SETTING.id());
+    Optional<SarifLocationResolver.FileLocation> fileLocation =
+        locationResolver.resolve(new LineLocation(change.file(), 1));
+    String fileSuffix = fileLocation.isPresent() ? "" : " in " + change.file();
+    putMessage(result, "warning", List.of(change.describe() + fileSuffix));
+    putPhysicalLocation(result.putArray("locations").addObject(), fileLocation);
+    putFingerprints(result, hashParts(change.kind().id(), change.subject(), change.after()), "");
+    alerts.add(new Alert(SarifRule.LOOSENED_SETTING, Optional.empty(), result));
   }
 
-  private void add(WheelsWithSameFindings group) {
-    List<VerificationFinding> files = group.files();
-    List<GitRepositoryCheckResult.Obstacle> obstacles = group.obstacles();
-    obstacles.forEach(
-        one -> result(group, SarifRule.of(one.reason()), Item.of(one.detail(), one.sentence())));
-    boolean unconfirmed = group.isUnconfirmed();
-    if ((files.isEmpty() && obstacles.isEmpty()) || unconfirmed) {
-      result(
+  private void addFailureAlerts(WheelsWithSameFindings group) {
+    List<VerificationFinding> findings = group.findings();
+    List<GitRepositoryCheckResult.RepositoryProblem> obstacles = group.repositoryObstacles();
+    obstacles.forEach(obstacle ->
+        addAlert(
+            group,
+            SarifRule.forRepositoryFailure(obstacle.reason()),
+            AlertContent.forGeneralFailure(obstacle.detail(), obstacle.describe())));
+    boolean isUnconfirmed = group.isUnconfirmed();
+    if ((findings.isEmpty() && obstacles.isEmpty()) || isUnconfirmed) {
+      addAlert(
           group,
-          unconfirmed ? SarifRule.UNCONFIRMED : SarifRule.ofResult(group.word()),
-          Item.of("", group.summary()));
+          isUnconfirmed ? SarifRule.UNCONFIRMED : SarifRule.forResultLabel(group.resultLabel()),
+          AlertContent.forGeneralFailure("", group.summary()));
       return;
     }
-    files.stream()
-        .limit(MAX_FILES)
-        .forEach(file -> result(group, SarifRule.of(file.rule()), Item.of(file)));
-    if (files.size() > MAX_FILES) {
-      result(
-          group, SarifRule.ofResult(group.word()), Item.of(files.subList(MAX_FILES, files.size())));
+    findings.stream()
+        .limit(MAX_FILES_PER_FAILURE)
+        .forEach(finding ->
+            addAlert(
+                group, SarifRule.forFindingType(finding.type()), AlertContent.forFinding(finding)));
+    if (findings.size() > MAX_FILES_PER_FAILURE) {
+      addAlert(
+          group,
+          SarifRule.forResultLabel(group.resultLabel()),
+          AlertContent.forOmittedFindings(
+              findings.subList(MAX_FILES_PER_FAILURE, findings.size())));
     }
   }
 
   /// What one result tells of.
   ///
-  /// @param fact tells apart the findings that one rule has for one member
-  private record Item(
-      String member, String fact, FileExecutionRisk role, String what, List<String> code) {
-    static Item of(VerificationFinding file) {
-      return new Item(
-          file.member(),
-          file.fact()
-              .filter(fact -> !(fact instanceof FindingHeadlineDetail.ExplainedBy))
+  /// @param distinguishingDetail tells apart the findings that one rule has for one member
+  private record AlertContent(
+      String member,
+      String distinguishingDetail,
+      FileExecutionRisk risk,
+      String headline,
+      List<String> previewLines) {
+    static AlertContent forFinding(VerificationFinding finding) {
+      return new AlertContent(
+          finding.path(),
+          finding
+              .headlineDetail()
+              .filter(detail -> !(detail instanceof FindingHeadlineDetail.ExplainingRule))
               .map(FindingHeadlineDetail::text)
               .orElse(""),
-          file.role(),
-          FindingExcerptFormatter.headline(file),
-          FindingExcerptFormatter.preview(file, MAX_LINES));
+          finding.executionRisk(),
+          FindingExcerptFormatter.formatHeadline(finding),
+          FindingExcerptFormatter.formatPreview(finding, MAX_PREVIEW_LINES));
     }
 
-    static Item of(List<VerificationFinding> rest) {
-      return new Item(
+    static AlertContent forOmittedFindings(List<VerificationFinding> omittedFindings) {
+      return new AlertContent(
           "",
           "",
-          FindingExcerptFormatter.worstRole(rest),
-          FindingExcerptFormatter.more(rest),
+          FindingExcerptFormatter.highestRisk(omittedFindings),
+          FindingExcerptFormatter.formatOmittedFiles(omittedFindings),
           List.of());
     }
 
     /// What fails without a finding may hold any code.
-    static Item of(String detail, String what) {
-      return new Item(detail, "", FileExecutionRisk.CODE, what, List.of());
+    static AlertContent forGeneralFailure(String detail, String headline) {
+      return new AlertContent(detail, "", FileExecutionRisk.CODE, headline, List.of());
     }
   }
 
-  private void result(WheelsWithSameFindings group, SarifRule rule, Item item) {
+  private void addAlert(WheelsWithSameFindings group, SarifRule rule, AlertContent content) {
     DistributionFileId artifact = group.artifact();
-    Optional<LineLocation> listedAt = group.listedAt();
-    Optional<SarifLocationResolver.Place> place = listedAt.flatMap(places::of);
+    Optional<LineLocation> requirementLocation = group.requirementLocation();
+    Optional<SarifLocationResolver.FileLocation> fileLocation =
+        requirementLocation.flatMap(locationResolver::resolve);
     ObjectNode result = JsonMapper.shared().createObjectNode().put("ruleId", rule.id());
     List<String> lines = new ArrayList<>();
-    lines.add(artifact.subject() + " (" + group.word() + "): " + item.what());
-    if (!group.names().isEmpty()) {
-      lines.add("in " + group.names());
+    lines.add(artifact.displayName() + " (" + group.resultLabel() + "): " + content.headline());
+    if (!group.formatFileNames().isEmpty()) {
+      lines.add("in " + group.formatFileNames());
     }
-    group.source().ifPresent(lines::add);
-    listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
-    lines.addAll(item.code());
-    VerificationFailureHints.rebuildHint(group).map(Hint::oneLine).ifPresent(lines::add);
-    message(
+    group.formatRepositoryAndCommit().ifPresent(lines::add);
+    requirementLocation
+        .filter(_ -> fileLocation.isEmpty())
+        .ifPresent(sourceLine -> lines.add("listed at " + sourceLine));
+    lines.addAll(content.previewLines());
+    VerificationFailureHints.suggestRebuild(group).map(Hint::oneLine).ifPresent(lines::add);
+    putMessage(
         result,
         "error",
-        lines.stream().map(line -> DisplayTextSanitizer.truncate(line, WIDTH)).toList());
+        lines.stream().map(line -> DisplayTextSanitizer.truncate(line, MAX_LINE_CHARS)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
         .addObject()
-        .put("name", DisplayTextSanitizer.escape(artifact.subject()))
+        .put("name", DisplayTextSanitizer.escape(artifact.displayName()))
         .put("kind", "package");
-    place(location, place);
-    identify(
-        result, hash(artifact.subject(), group.sha256(), rule.id(), item.member()), item.fact());
-    rate(result, item.role());
-    alerts.add(new Alert(rule, Optional.of(item.role()), result));
+    putPhysicalLocation(location, fileLocation);
+    putFingerprints(
+        result,
+        hashParts(artifact.displayName(), group.sha256(), rule.id(), content.member()),
+        content.distinguishingDetail());
+    putSecuritySeverity(result, content.risk());
+    alerts.add(new Alert(rule, Optional.of(content.risk()), result));
   }
 
   /// GitHub reads only `primaryLocationLineHash`. Left to itself it hashes the line of the lock,
   /// which all findings of a package share. Equal ones are numbered, as it does.
-  private void identify(ObjectNode result, String finding, String fact) {
-    String hash = hash(finding, fact);
+  private void putFingerprints(ObjectNode result, String findingHash, String distinguishingDetail) {
+    String hash = hashParts(findingHash, distinguishingDetail);
     result
         .putObject("partialFingerprints")
-        .put("finding/v1", finding)
-        .put("primaryLocationLineHash", hash + ":" + fingerprints.merge(hash, 1, Integer::sum));
+        .put("finding/v1", findingHash)
+        .put(
+            "primaryLocationLineHash", hash + ":" + fingerprintCounts.merge(hash, 1, Integer::sum));
   }
 
-  private static String hash(String... parts) {
+  private static String hashParts(String... parts) {
     return Digest.ofUtf8(String.join("\n", parts)).hash();
   }
 
-  private void place(ObjectNode location, Optional<SarifLocationResolver.Place> own) {
-    SarifLocationResolver.Place place = own.orElse(places.project());
-    ObjectNode physical = location.putObject("physicalLocation");
-    physical.putObject("artifactLocation").put("uri", place.uri());
-    physical.putObject("region").put("startLine", place.line());
+  private void putPhysicalLocation(
+      ObjectNode location, Optional<SarifLocationResolver.FileLocation> preferredLocation) {
+    SarifLocationResolver.FileLocation fileLocation =
+        preferredLocation.orElse(locationResolver.fallbackLocation());
+    ObjectNode physicalLocation = location.putObject("physicalLocation");
+    physicalLocation.putObject("artifactLocation").put("uri", fileLocation.uri());
+    physicalLocation.putObject("region").put("startLine", fileLocation.line());
   }
 
   /// In a SARIF message, brackets make links and braces make placeholders.
-  private static void message(ObjectNode owner, String level, List<String> lines) {
+  private static void putMessage(ObjectNode node, String level, List<String> lines) {
     String text =
         lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
-    owner
-        .put("level", level)
+    node.put("level", level)
         .putObject("message")
         .put("text", text.replaceAll("[\\\\\\[\\]]", "\\\\$0").replaceAll("[{}]", "$0$0"));
   }

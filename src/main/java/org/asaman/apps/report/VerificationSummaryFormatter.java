@@ -45,133 +45,143 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 /// Writes the lines that say how a verification went as a whole.
 record VerificationSummaryFormatter(
     VerificationRunResult run, VerificationResultCounts counts, List<String> lines) {
-  private static final int MAX_NEWS = 12;
+  private static final int MAX_LISTED_CAPABILITIES = 12;
 
-  static List<String> of(
+  static List<String> formatLines(
       VerificationRunResult run,
       VerificationResultCounts counts,
-      List<WheelsWithSameFindings> repositories) {
-    VerificationSummaryFormatter summary =
+      List<WheelsWithSameFindings> repositoryComparisons) {
+    VerificationSummaryFormatter formatter =
         new VerificationSummaryFormatter(run, counts, new ArrayList<>());
     run.coverage()
-        .wheelFolder()
-        .ifPresentOrElse(summary::ofOwnWheels, () -> summary.ofSources(repositories));
-    return List.copyOf(summary.lines);
+        .wheelDirectory()
+        .ifPresentOrElse(
+            formatter::addLocalWheelSummary,
+            () -> formatter.addSourceComparisonSummary(repositoryComparisons));
+    return List.copyOf(formatter.lines);
   }
 
-  private void ofOwnWheels(Path folder) {
+  private void addLocalWheelSummary(Path wheelDirectory) {
     lines.add(
         "%s of %s equal to the wheels in %s, file by file; no source was compared%s"
             .formatted(
-                with(PolicyDecisionStatus.PASSES).count(),
+                resultsWithStatus(PolicyDecisionStatus.PASSES).count(),
                 pluralize(counts.wheels(), "installed package"),
-                folder,
-                strays()));
-    name(
+                wheelDirectory,
+                formatNonPackageFailures()));
+    addReleaseList(
         "not built by asaman: ",
-        all().filter(wheel -> wheel.has(MismatchOrFailureCause.NO_RECORD)));
-    coverage();
+        allResults().filter(wheel -> wheel.hasCause(MismatchOrFailureCause.NO_RECORD)));
+    addCoverage();
   }
 
-  private void ofSources(List<WheelsWithSameFindings> repositories) {
-    List<WheelVerificationResult> unproven =
-        passing().filter(VerificationSummaryFormatter::lacksProof).toList();
-    totals();
-    lines.addAll(RebuildInputsFormatter.lines(run.results()));
-    add(
-        unproven.size(),
+  private void addSourceComparisonSummary(List<WheelsWithSameFindings> repositoryComparisons) {
+    List<WheelVerificationResult> unprovenWheels =
+        passingResults().filter(VerificationSummaryFormatter::hasUnprovenMachineCode).toList();
+    addTotals();
+    lines.addAll(RebuildInputsFormatter.formatLines(run.results()));
+    addWheelCountLine(
+        unprovenWheels.size(),
         "the machine code of %s is not proven; to fail then, add --require equivalent");
-    name(
+    addReleaseList(
         "source distribution not in the index: ",
-        all().filter(wheel -> DistributionFileId.isSdist(wheel.artifact().filename())));
-    notes();
-    accepted();
-    uncheckedCode();
-    name(
+        allResults().filter(wheel -> DistributionFileId.isSdist(wheel.artifact().filename())));
+    addNoteCount();
+    addAcceptedFindingCount();
+    addUncheckedMachineCode();
+    addReleaseList(
         "passes by a rebuild in this machine's cache, and may fail elsewhere: ",
-        passing()
+        passingResults()
             .filter(wheel ->
-                run.coverage().quick()
-                    && wheel.outcome() instanceof RebuildCheckResult
-                    && wheel.votes().map(TrustedBuilderVotes::fromHere).orElse(true)));
-    name(
+                run.coverage().isQuickCheck()
+                    && wheel.wheelComparison() instanceof RebuildCheckResult
+                    && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true)));
+    addReleaseList(
         "rebuilt with the packages of conda-forge that its source pins (-v lists them): ",
-        all()
-            .filter(
-                wheel -> wheel.attempt().recipe().flatMap(RebuildRecipe::hermetic).isPresent()));
-    add(
-        screened(one -> one.isTraced() && one.openPlan()).count(),
+        allResults()
+            .filter(wheel ->
+                wheel.localRebuild().recipe().flatMap(RebuildRecipe::hermetic).isPresent()));
+    addWheelCountLine(
+        quickCheckedResults(
+                quickCheck -> quickCheck.isExplainedBySdist() && quickCheck.hasDynamicFileList())
+            .count(),
         "not checked in %s: whether the build's own code would choose the same files; a rebuild checks that");
-    repositories(repositories);
-    builders();
-    coverage();
-    notCounted();
-    name(
+    addRepositoryResults(repositoryComparisons);
+    addTrustedBuilderResults();
+    addCoverage();
+    addUncountedReleases();
+    addReleaseList(
         "not published yet, so compared with the source distribution beside it: ",
-        all().filter(wheel -> wheel.publication().status() == WheelPublicationInfo.Status.NOT_YET));
-    name(
+        allResults()
+            .filter(wheel -> wheel.publication().status() == WheelPublicationInfo.Status.NOT_YET));
+    addReleaseList(
         "compared with a build of its commit, as its source distribution does not build: ",
-        all().filter(wheel -> wheel.has(MismatchOrFailureCause.FROM_COMMIT)));
-    name(
+        allResults().filter(wheel -> wheel.hasCause(MismatchOrFailureCause.FROM_COMMIT)));
+    addReleaseList(
         "compiled, which is no proof: ",
-        passing().filter(one -> one.result() == WheelMatchLevel.COMPILED));
-    for (WheelVerificationResult wheel : unproven) {
-      String why = wheel.outcome().remarks().stream().findFirst().orElse(wheel.summary());
-      once("  " + wheel.subject() + ": " + why + "; -v shows more");
+        passingResults().filter(wheel -> wheel.matchLevel() == WheelMatchLevel.COMPILED));
+    for (WheelVerificationResult wheel : unprovenWheels) {
+      String reason =
+          wheel.wheelComparison().remarks().stream().findFirst().orElse(wheel.summary());
+      addLineIfAbsent("  " + wheel.displayName() + ": " + reason + "; -v shows more");
     }
-    waysToAProof();
-    all().forEach(this::publisher);
-    all()
-        .filter(wheel -> wheel.isAltered() && !VerificationResultCounts.isStray(wheel))
-        .forEach(wheel -> lines.add("not the published file: " + wheel.subject()));
-    for (WheelWithPolicyDecisions entry : run.entries()) {
-      VerificationResultLabel word = entry.result().outcome().word();
-      entry.wheel().exceptions().forEach(one -> allowed(entry.result(), word, one));
+    addMachineCodeHints();
+    allResults().forEach(this::addPublisherChange);
+    allResults()
+        .filter(wheel -> wheel.isAltered() && !VerificationResultCounts.isNonPackageFailure(wheel))
+        .forEach(wheel -> lines.add("not the published file: " + wheel.displayName()));
+    for (WheelWithPolicyDecisions entry : run.evaluatedWheels()) {
+      VerificationResultLabel label = entry.result().wheelComparison().label();
+      entry
+          .wheelDecision()
+          .allowEntries()
+          .forEach(allowEntry -> addAllowEntryLine(entry.result(), label, allowEntry));
     }
-    all().forEach(this::yanked);
-    WheelsWithSameFindings.alike(all(), WheelVerificationResult::subject).forEach(this::news);
+    allResults().forEach(this::addYankedNotice);
+    WheelsWithSameFindings.groupBy(allResults(), WheelVerificationResult::displayName)
+        .forEach(this::addNewCapabilities);
   }
 
   /// Without an sdist, only the tag shows that a wheel has machine code.
-  private void uncheckedCode() {
-    List<WheelVerificationResult> unchecked =
-        all()
+  private void addUncheckedMachineCode() {
+    List<WheelVerificationResult> uncheckedWheels =
+        allResults()
             .filter(wheel ->
-                wheel.deepestCheck() instanceof QuickCheckResult screening
-                    && screening.hasMachineCode())
+                wheel.effectiveWheelComparison() instanceof QuickCheckResult quickCheck
+                    && quickCheck.hasMachineCode())
             .toList();
     Predicate<WheelVerificationResult> isOnlyBinary =
-        wheel -> wheel.hasInputs(UsedRebuildInputs.Kind.PUBLISHED);
-    name(
+        wheel -> wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED);
+    addReleaseList(
         "machine code and bundled libraries are not proved, only checked by hash: ",
-        unchecked.stream().filter(isOnlyBinary));
-    List<WheelVerificationResult> withSource =
-        unchecked.stream().filter(isOnlyBinary.negate()).toList();
-    if (!withSource.isEmpty()) {
+        uncheckedWheels.stream().filter(isOnlyBinary));
+    List<WheelVerificationResult> wheelsWithSdist =
+        uncheckedWheels.stream().filter(isOnlyBinary.negate()).toList();
+    if (!wheelsWithSdist.isEmpty()) {
       lines.add(
           "%s hold%s machine code, which was not checked: %s"
               .formatted(
-                  pluralize(withSource.size(), "wheel"),
-                  withSource.size() == 1 ? "s" : "",
-                  packages(withSource.stream())));
+                  pluralize(wheelsWithSdist.size(), "wheel"),
+                  wheelsWithSdist.size() == 1 ? "s" : "",
+                  formatPackageNames(wheelsWithSdist.stream())));
       lines.add(
           "  check it with asaman verify --machine-code, or build your own wheels with asaman sync");
     }
-    String without =
-        packages(
-            all()
+    String packagesWithoutSdist =
+        formatPackageNames(
+            allResults()
                 .filter(wheel ->
-                    wheel.has(MismatchOrFailureCause.NO_SDIST)
-                        && wheel.artifact().isForOnePlatform()));
-    if (!without.isEmpty()) {
+                    wheel.hasCause(MismatchOrFailureCause.NO_SDIST)
+                        && wheel.artifact().isPlatformSpecificWheel()));
+    if (!packagesWithoutSdist.isEmpty()) {
       lines.add(
           "machine code without a source distribution was not checked: "
-              + without
+              + packagesWithoutSdist
               + "; trust the publisher, or build it from its repository");
     }
   }
 
-  private static String packages(Stream<WheelVerificationResult> wheels) {
+  private static String formatPackageNames(Stream<WheelVerificationResult> wheels) {
     return wheels
         .map(wheel -> wheel.artifact().name())
         .distinct()
@@ -179,113 +189,134 @@ record VerificationSummaryFormatter(
         .collect(Collectors.joining(", "));
   }
 
-  private void waysToAProof() {
-    all()
+  private void addMachineCodeHints() {
+    allResults()
         .forEach(wheel ->
             wheel
-                .attempt()
-                .image()
+                .localRebuild()
+                .manylinuxImage()
                 .ifPresent(image ->
-                    once(
+                    addLineIfAbsent(
                         "%s names the compiler of %s; choose such an image, and run asaman verify %s --machine-code --root oci://REGISTRY/pypa/%2$s_x86_64@sha256:DIGEST"
                             .formatted(
-                                wheel.subject(), image, wheel.subject().replace(" ", "==")))));
-    if (all().anyMatch(wheel -> wheel.has(MismatchOrFailureCause.NOT_PROVEN))) {
+                                wheel.displayName(),
+                                image,
+                                wheel.displayName().replace(" ", "==")))));
+    if (allResults().anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN))) {
       lines.add(
           "to do without unproven machine code, build those wheels yourself with asaman sync");
     }
   }
 
   /// Published wheels among the user's own are counted apart.
-  private void totals() {
-    Map<Boolean, List<WheelWithPolicyDecisions>> published =
-        run.entries().stream()
+  private void addTotals() {
+    Map<Boolean, List<WheelWithPolicyDecisions>> entriesByIsPublished =
+        run.evaluatedWheels().stream()
             .collect(
-                Collectors.partitioningBy(
-                    one -> one.result().hasInputs(UsedRebuildInputs.Kind.PUBLISHED)));
-    published.forEach((taken, entries) -> {
-      VerificationRunResult part = new VerificationRunResult(entries, run.coverage());
-      VerificationSummaryFormatter summary =
-          new VerificationSummaryFormatter(part, VerificationResultCounts.of(part), lines);
-      if (summary.counts.wheels() > 0 || !summary.strays().isEmpty()) {
+                Collectors.partitioningBy(entry ->
+                    entry
+                        .result()
+                        .hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)));
+    entriesByIsPublished.forEach((isPublished, entries) -> {
+      VerificationRunResult partialRun = new VerificationRunResult(entries, run.coverage());
+      VerificationSummaryFormatter formatter =
+          new VerificationSummaryFormatter(
+              partialRun, VerificationResultCounts.of(partialRun), lines);
+      if (formatter.counts.wheels() > 0 || !formatter.formatNonPackageFailures().isEmpty()) {
         lines.add(
-            (taken ? "as published: " : "")
-                + (summary.counts.wheels() == 0
-                        && summary
-                            .all()
-                            .anyMatch(one -> one.has(MismatchOrFailureCause.NOT_IN_PLAN))
-                    ? "no wheel was rebuilt" + summary.strays()
-                    : summary.total()));
+            (isPublished ? "as published: " : "")
+                + (formatter.counts.wheels() == 0
+                        && formatter
+                            .allResults()
+                            .anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN))
+                    ? "no wheel was rebuilt" + formatter.formatNonPackageFailures()
+                    : formatter.formatTotal()));
       }
     });
     if (lines.isEmpty()) {
-      lines.add(nothing());
+      lines.add(formatNothingVerified());
     }
   }
 
-  private String nothing() {
-    return run.coverage().noDependencies()
+  private String formatNothingVerified() {
+    return run.coverage().hasNoDependencies()
         ? "nothing to verify: the project has no dependencies"
         : run.coverage()
-            .since()
+            .baseline()
             .map(since -> "no new wheel since " + since.reference())
             .orElse("no wheel was verified");
   }
 
-  private String total() {
-    boolean one = counts.wheels() == 1;
-    VerificationResultLabel best =
-        counts.screened() > 0 || run.coverage().quick()
+  private String formatTotal() {
+    boolean isSingleWheel = counts.wheels() == 1;
+    VerificationResultLabel bestLabel =
+        counts.screened() > 0 || run.coverage().isQuickCheck()
             ? VerificationResultLabel.TRACED
             : VerificationResultLabel.MATCH;
-    long good = counts.with(best);
-    long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
-    String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
-    String ofAll = " of " + pluralize(counts.wheels(), "wheel");
-    String others =
+    long bestResultCount = counts.countWithResult(bestLabel);
+    long copiedTimestampCount =
+        allResults().filter(wheel -> wheel.wheelComparison().timestampsCopied()).count();
+    String timestampNote =
+        copiedTimestampCount == 0 ? "" : " (" + copiedTimestampCount + " except for timestamps)";
+    String ofTotalText = " of " + pluralize(counts.wheels(), "wheel");
+    String otherCounts =
         counts.results().keySet().stream()
-            .filter(word -> word != best)
-            .sorted(Comparator.comparing(word -> word != VerificationResultLabel.UNEXPLAINED))
-            .map(word -> counted(word, counts.with(word)))
+            .filter(label -> label != bestLabel)
+            .sorted(Comparator.comparing(label -> label != VerificationResultLabel.UNEXPLAINED))
+            .map(label -> formatResultCount(label, counts.countWithResult(label)))
             .collect(Collectors.joining(", "));
-    String rest = (others.isEmpty() ? "" : "; " + others) + strays();
-    if (best == VerificationResultLabel.TRACED) {
+    String suffix = (otherCounts.isEmpty() ? "" : "; " + otherCounts) + formatNonPackageFailures();
+    if (bestLabel == VerificationResultLabel.TRACED) {
       return "%s%s traced to %s source distribution, without a build%s"
-          .formatted(good, ofAll, one ? "its" : "their", rest);
+          .formatted(bestResultCount, ofTotalText, isSingleWheel ? "its" : "their", suffix);
     }
-    if (good < counts.wheels()
-        && with(PolicyDecisionStatus.PASSES).count() == counts.wheels()
-        && strays().isEmpty()) {
-      String matching = good == 0 ? "" : good + (good == 1 ? " matches" : " match") + times + ", ";
+    if (bestResultCount < counts.wheels()
+        && resultsWithStatus(PolicyDecisionStatus.PASSES).count() == counts.wheels()
+        && formatNonPackageFailures().isEmpty()) {
+      String matchCountText =
+          bestResultCount == 0
+              ? ""
+              : bestResultCount
+                  + (bestResultCount == 1 ? " matches" : " match")
+                  + timestampNote
+                  + ", ";
       return "%s%s %s the comparison with a rebuild: %s%s"
-          .formatted(counts.wheels(), ofAll, one ? "passes" : "pass", matching, others);
+          .formatted(
+              counts.wheels(),
+              ofTotalText,
+              isSingleWheel ? "passes" : "pass",
+              matchCountText,
+              otherCounts);
     }
-    String except = copied > 0 && copied == good ? ", except for timestamps" : times;
-    return good
-        + ofAll
-        + (one ? " matches its" : " match their")
-        + (all().anyMatch(wheel -> wheel.has(MismatchOrFailureCause.FROM_COMMIT))
+    String timestampSuffix =
+        copiedTimestampCount > 0 && copiedTimestampCount == bestResultCount
+            ? ", except for timestamps"
+            : timestampNote;
+    return bestResultCount
+        + ofTotalText
+        + (isSingleWheel ? " matches its" : " match their")
+        + (allResults().anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.FROM_COMMIT))
             ? " source"
             : " source distribution")
-        + except
-        + rest;
+        + timestampSuffix
+        + suffix;
   }
 
-  private static String counted(VerificationResultLabel word, long count) {
-    return switch (word) {
+  private static String formatResultCount(VerificationResultLabel label, long count) {
+    return switch (label) {
       case DIFFERS -> count + (count == 1 ? " differs" : " differ");
       case MATCH -> count + (count == 1 ? " matches a rebuild" : " match a rebuild");
-      default -> count + " " + word;
+      default -> count + " " + label;
     };
   }
 
-  private String strays() {
-    return all()
-        .filter(VerificationResultCounts::isStray)
-        .map(one ->
-            one.has(MismatchOrFailureCause.NOT_IN_PLAN)
+  private String formatNonPackageFailures() {
+    return allResults()
+        .filter(VerificationResultCounts::isNonPackageFailure)
+        .map(failure ->
+            failure.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
                 ? "; some generated files do not fit your lock and settings"
-                : one.result() == WheelMatchLevel.DIFFERS
+                : failure.matchLevel() == WheelMatchLevel.DIFFERS
                     ? "; some files belong to no package"
                     : "; pyvenv.cfg leads to code that was not checked")
         .distinct()
@@ -293,211 +324,250 @@ record VerificationSummaryFormatter(
   }
 
   /// Whether `--machine-code` left a part of it unproven.
-  private static boolean lacksProof(WheelVerificationResult wheel) {
-    return wheel.has(MismatchOrFailureCause.NOT_PROVEN)
-        && (wheel.result() == WheelMatchLevel.COMPILED
-            || wheel.outcome().findings().stream()
-                .anyMatch(one -> one.concern() == FindingCategory.COMPILED));
+  private static boolean hasUnprovenMachineCode(WheelVerificationResult wheel) {
+    return wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN)
+        && (wheel.matchLevel() == WheelMatchLevel.COMPILED
+            || wheel.wheelComparison().findings().stream()
+                .anyMatch(finding -> finding.category() == FindingCategory.COMPILED));
   }
 
-  private void notes() {
-    Set<List<String>> files = new HashSet<>();
-    all()
-        .forEach(
-            one -> one.notes().forEach(note -> files.add(List.of(one.subject(), note.member()))));
-    add(
-        all().filter(wheel -> !wheel.notes().isEmpty()).count(),
-        pluralize(files.size(), "note")
+  private void addNoteCount() {
+    Set<List<String>> filesWithNotes = new HashSet<>();
+    allResults()
+        .forEach(wheel ->
+            wheel
+                .notes()
+                .forEach(note -> filesWithNotes.add(List.of(wheel.displayName(), note.path()))));
+    addWheelCountLine(
+        allResults().filter(wheel -> !wheel.notes().isEmpty()).count(),
+        pluralize(filesWithNotes.size(), "note")
             + " on %s: differences that look harmless, or a commit that was not built; -v lists them, --strict fails them");
   }
 
-  private void accepted() {
+  private void addAcceptedFindingCount() {
     Set<List<?>> findings = new HashSet<>();
-    Set<AcceptedFinding> used = new HashSet<>();
-    for (var one : run.entries().stream().flatMap(WheelWithPolicyDecisions::accepted).toList()) {
-      findings.add(List.of(one.getValue().name(), one.getKey().subject()));
-      used.add(one.getValue());
+    Set<AcceptedFinding> usedEntries = new HashSet<>();
+    for (var entry :
+        run.evaluatedWheels().stream()
+            .flatMap(WheelWithPolicyDecisions::acceptedViolations)
+            .toList()) {
+      findings.add(List.of(entry.getValue().name(), entry.getKey().subject()));
+      usedEntries.add(entry.getValue());
     }
-    long patterns =
-        used.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).count();
-    long packages = used.stream().map(AcceptedFinding::name).distinct().count();
-    if (packages > 0) {
-      String what = pluralize(findings.size(), "finding") + " of " + pluralize(packages, "package");
-      String any =
-          patterns == 0 ? "" : ", with " + pluralize(patterns, "pattern") + " for any content";
-      lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + what + any);
+    long patternCount =
+        usedEntries.stream()
+            .filter(finding -> finding.subject() instanceof AcceptedFinding.Paths)
+            .count();
+    long packageCount = usedEntries.stream().map(AcceptedFinding::name).distinct().count();
+    if (packageCount > 0) {
+      String countText =
+          pluralize(findings.size(), "finding") + " of " + pluralize(packageCount, "package");
+      String patternSuffix =
+          patternCount == 0
+              ? ""
+              : ", with " + pluralize(patternCount, "pattern") + " for any content";
+      lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + countText + patternSuffix);
     }
   }
 
-  private void repositories(List<WheelsWithSameFindings> groups) {
-    Map<String, GitRepositoryCheckResult.Status> releases = new HashMap<>();
+  private void addRepositoryResults(List<WheelsWithSameFindings> groups) {
+    Map<String, GitRepositoryCheckResult.Status> statusByRelease = new HashMap<>();
     for (WheelsWithSameFindings group : groups) {
-      GitRepositoryCheckResult.Status status = group.first().repository().orElseThrow().status();
-      releases.merge(group.subject(), status, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      GitRepositoryCheckResult.Status status =
+          group.firstResult().repositoryCheck().orElseThrow().status();
+      statusByRelease.merge(
+          group.subject(), status, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
-    int differing =
-        Collections.frequency(releases.values(), GitRepositoryCheckResult.Status.DIFFERS);
-    int unknown = Collections.frequency(releases.values(), GitRepositoryCheckResult.Status.UNKNOWN);
+    int differingCount =
+        Collections.frequency(statusByRelease.values(), GitRepositoryCheckResult.Status.DIFFERS);
+    int unknownCount =
+        Collections.frequency(statusByRelease.values(), GitRepositoryCheckResult.Status.UNKNOWN);
     if (!groups.isEmpty()) {
       lines.add(
           "%s of %s verified against %s repository%s%s"
               .formatted(
-                  releases.size() - differing - unknown,
-                  pluralize(releases.size(), "release"),
-                  releases.size() == 1 ? "its" : "their",
-                  differing == 0 ? "" : "; " + counted(VerificationResultLabel.DIFFERS, differing),
-                  unknown == 0 ? "" : "; " + counted(VerificationResultLabel.UNKNOWN, unknown)));
+                  statusByRelease.size() - differingCount - unknownCount,
+                  pluralize(statusByRelease.size(), "release"),
+                  statusByRelease.size() == 1 ? "its" : "their",
+                  differingCount == 0
+                      ? ""
+                      : "; " + formatResultCount(VerificationResultLabel.DIFFERS, differingCount),
+                  unknownCount == 0
+                      ? ""
+                      : "; " + formatResultCount(VerificationResultLabel.UNKNOWN, unknownCount)));
     }
     for (WheelsWithSameFindings group : groups) {
-      if (group.first().isComparedWithCommit()
-          && group.decision().ruling() == PolicyDecisionStatus.PASSES) {
-        once("no source distribution, but the commit explains the wheel: " + group.subject());
+      if (group.firstResult().isComparedWithCommit()
+          && group.decision().status() == PolicyDecisionStatus.PASSES) {
+        addLineIfAbsent(
+            "no source distribution, but the commit explains the wheel: " + group.subject());
       }
-      group.decision().exceptions().forEach(one -> allowed(group.first(), one.result(), one));
+      group
+          .decision()
+          .allowEntries()
+          .forEach(allowEntry ->
+              addAllowEntryLine(group.firstResult(), allowEntry.result(), allowEntry));
     }
   }
 
-  private void allowed(
+  private void addAllowEntryLine(
       WheelVerificationResult wheel,
-      VerificationResultLabel word,
-      VerificationConfig.AllowEntry exception) {
-    once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
+      VerificationResultLabel label,
+      VerificationConfig.AllowEntry allowEntry) {
+    addLineIfAbsent(
+        "allowed: %s: %s (%s)".formatted(wheel.displayName(), label, allowEntry.reason()));
   }
 
   /// Says which results come from others alone, and who disagrees with a good one.
-  private void builders() {
-    Set<String> trusted = new TreeSet<>();
-    int signed = 0;
-    Map<String, String> objections = new TreeMap<>();
+  private void addTrustedBuilderResults() {
+    Set<String> agreeingBuilders = new TreeSet<>();
+    int attestedOnlyCount = 0;
+    Map<String, String> releasesByDisagreement = new TreeMap<>();
     for (var wheel :
-        with(PolicyDecisionStatus.PASSES).filter(one -> one.votes().isPresent()).toList()) {
+        resultsWithStatus(PolicyDecisionStatus.PASSES)
+            .filter(result -> result.votes().isPresent())
+            .toList()) {
       TrustedBuilderVotes votes = wheel.votes().orElseThrow();
-      if (!votes.fromHere()) {
-        signed++;
-        votes.agreeing().forEach(vote -> trusted.add(vote.builder()));
+      if (!votes.includesLocalRebuild()) {
+        attestedOnlyCount++;
+        votes.confirmingVotes().forEach(vote -> agreeingBuilders.add(vote.builder()));
       }
       for (boolean refused : List.of(true, false)) {
-        String start = refused ? "not counted: " : "outvoted: ";
+        String prefix = refused ? "not counted: " : "outvoted: ";
         votes
-            .objections(vote -> vote.refused() == refused)
-            .forEach((what, who) ->
-                objections.merge(
-                    start + who + " (" + what + ")", wheel.subject(), "%s, %s"::formatted));
+            .groupDissentersByReason(vote -> vote.refused() == refused)
+            .forEach((description, builderNames) ->
+                releasesByDisagreement.merge(
+                    prefix + builderNames + " (" + description + ")",
+                    wheel.displayName(),
+                    "%s, %s"::formatted));
       }
     }
-    if (signed > 0) {
+    if (attestedOnlyCount > 0) {
       lines.add(
-          signed
+          attestedOnlyCount
               + " of them not rebuilt here: "
-              + String.join(", ", trusted)
+              + String.join(", ", agreeingBuilders)
               + " signed the result");
     }
-    long unconfirmed = with(PolicyDecisionStatus.UNCONFIRMED).count();
-    if (unconfirmed > 0) {
-      lines.add("too few of the builders that you trust confirm " + unconfirmed + " of them");
+    long unconfirmedCount = resultsWithStatus(PolicyDecisionStatus.UNCONFIRMED).count();
+    if (unconfirmedCount > 0) {
+      lines.add("too few of the builders that you trust confirm " + unconfirmedCount + " of them");
     }
-    objections.forEach((who, wheels) -> lines.add(who + " on " + wheels));
+    releasesByDisagreement.forEach(
+        (disagreement, wheels) -> lines.add(disagreement + " on " + wheels));
   }
 
-  private void coverage() {
-    String leftOut =
-        String.join(", ", VerificationCoverageFormatter.leftOut(run.coverage()).values());
-    String rest = leftOut.isEmpty() ? "" : "; left out: " + leftOut;
-    run.coverage().python().ifPresent(python -> lines.add("for Python " + python + rest));
+  private void addCoverage() {
+    String skippedItems =
+        String.join(
+            ", ", VerificationCoverageFormatter.describeSkippedItems(run.coverage()).values());
+    String suffix = skippedItems.isEmpty() ? "" : "; left out: " + skippedItems;
+    run.coverage().pythonVersion().ifPresent(python -> lines.add("for Python " + python + suffix));
     for (LoosenedVerificationSetting change :
-        run.coverage().since().map(SettingsLoosenedSinceBaseline::settings).orElse(List.of())) {
-      lines.add("review " + change.file() + ": " + change.sentence());
+        run.coverage().baseline().map(SettingsLoosenedSinceBaseline::settings).orElse(List.of())) {
+      lines.add("review " + change.file() + ": " + change.describe());
     }
   }
 
-  private void notCounted() {
-    Set<String> noBinary =
-        run.coverage().leftOut().stream()
-            .filter(one -> one.reason() == VerificationCoverage.Reason.NO_BINARY)
-            .map(VerificationCoverage.LeftOut::project)
+  private void addUncountedReleases() {
+    Set<String> noBinaryPackages =
+        run.coverage().skippedItems().stream()
+            .filter(
+                skippedItem -> skippedItem.reason() == VerificationCoverage.SkipReason.NO_BINARY)
+            .map(VerificationCoverage.SkippedItem::normalizedName)
             .collect(Collectors.toSet());
-    Predicate<WheelVerificationResult> built = wheel -> noBinary.contains(wheel.artifact().name());
-    name(
+    Predicate<WheelVerificationResult> isBuiltByInstaller =
+        wheel -> noBinaryPackages.contains(wheel.artifact().name());
+    addReleaseList(
         "not counted, as no such wheel is published: ",
-        with(PolicyDecisionStatus.NOT_COUNTED)
-            .filter(wheel -> wheel.has(MismatchOrFailureCause.NO_WHEEL))
-            .filter(built.negate()));
-    name(
+        resultsWithStatus(PolicyDecisionStatus.NOT_COUNTED)
+            .filter(wheel -> wheel.hasCause(MismatchOrFailureCause.NO_WHEEL))
+            .filter(isBuiltByInstaller.negate()));
+    addReleaseList(
         "not counted, as your installer builds the sdist: ",
-        with(PolicyDecisionStatus.NOT_COUNTED).filter(built));
+        resultsWithStatus(PolicyDecisionStatus.NOT_COUNTED).filter(isBuiltByInstaller));
   }
 
-  private void publisher(WheelVerificationResult wheel) {
+  private void addPublisherChange(WheelVerificationResult wheel) {
     wheel
         .publication()
         .publisher()
-        .filter(WheelPublisherIdentity::changed)
-        .ifPresent(now ->
-            once(
+        .filter(WheelPublisherIdentity::hasChanged)
+        .ifPresent(currentPublisher ->
+            addLineIfAbsent(
                 "publisher changed: %s was published by %s, the release before by %s"
-                    .formatted(wheel.subject(), now, now.before())));
+                    .formatted(wheel.displayName(), currentPublisher, currentPublisher.before())));
   }
 
-  private void yanked(WheelVerificationResult wheel) {
+  private void addYankedNotice(WheelVerificationResult wheel) {
     wheel
         .publication()
-        .yanked()
+        .yankReason()
         .map(reason -> reason.isEmpty() ? "the index gives no reason" : reason)
-        .ifPresent(reason -> once("yanked: " + wheel.artifact().filename() + " (" + reason + ")"));
+        .ifPresent(reason ->
+            addLineIfAbsent("yanked: " + wheel.artifact().filename() + " (" + reason + ")"));
   }
 
   /// What an updated package can newly do.
-  private void news(List<WheelVerificationResult> release) {
-    Set<String> news = new LinkedHashSet<>();
-    release.forEach(one ->
-        one.publication().news().stream()
-            .map(FindingExcerptFormatter::headline)
-            .forEach(news::add));
-    if (!news.isEmpty()) {
+  private void addNewCapabilities(List<WheelVerificationResult> releaseWheels) {
+    Set<String> headlines = new LinkedHashSet<>();
+    releaseWheels.forEach(wheel ->
+        wheel.publication().newCapabilities().stream()
+            .map(FindingExcerptFormatter::formatHeadline)
+            .forEach(headlines::add));
+    if (!headlines.isEmpty()) {
       lines.add(
-          "new in " + release.getFirst().subject() + ", worth a look and no proof of anything:");
-      news.stream().limit(MAX_NEWS).forEach(line -> lines.add("  " + line));
+          "new in "
+              + releaseWheels.getFirst().displayName()
+              + ", worth a look and no proof of anything:");
+      headlines.stream().limit(MAX_LISTED_CAPABILITIES).forEach(line -> lines.add("  " + line));
     }
-    if (news.size() > MAX_NEWS) {
-      lines.add("  and " + (news.size() - MAX_NEWS) + " more; --json FILE has all");
+    if (headlines.size() > MAX_LISTED_CAPABILITIES) {
+      lines.add(
+          "  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more; --json FILE has all");
     }
   }
 
-  private Stream<WheelVerificationResult> all() {
+  private Stream<WheelVerificationResult> allResults() {
     return run.results().stream();
   }
 
-  private Stream<WheelVerificationResult> passing() {
-    return run.entries().stream()
-        .filter(one -> !one.wheel().fails())
+  private Stream<WheelVerificationResult> passingResults() {
+    return run.evaluatedWheels().stream()
+        .filter(entry -> !entry.wheelDecision().fails())
         .map(WheelWithPolicyDecisions::result);
   }
 
-  private Stream<WheelVerificationResult> with(PolicyDecisionStatus ruling) {
-    return run.entries().stream()
-        .filter(one -> one.wheel().ruling() == ruling)
+  private Stream<WheelVerificationResult> resultsWithStatus(PolicyDecisionStatus status) {
+    return run.evaluatedWheels().stream()
+        .filter(entry -> entry.wheelDecision().status() == status)
         .map(WheelWithPolicyDecisions::result);
   }
 
-  private Stream<WheelVerificationResult> screened(Predicate<QuickCheckResult> test) {
-    return all().filter(wheel -> wheel.outcome() instanceof QuickCheckResult one && test.test(one));
+  private Stream<WheelVerificationResult> quickCheckedResults(
+      Predicate<QuickCheckResult> predicate) {
+    return allResults()
+        .filter(wheel ->
+            wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+                && predicate.test(quickCheck));
   }
 
   /// Adds a line with the number of wheels in place of `%s`, unless there are none.
-  private void add(long wheels, String line) {
-    if (wheels > 0) {
-      lines.add(line.replace("%s", pluralize(wheels, "wheel")));
+  private void addWheelCountLine(long wheelCount, String template) {
+    if (wheelCount > 0) {
+      lines.add(template.replace("%s", pluralize(wheelCount, "wheel")));
     }
   }
 
-  private void name(String label, Stream<WheelVerificationResult> wheels) {
-    List<String> names = wheels.map(WheelVerificationResult::subject).distinct().toList();
+  private void addReleaseList(String label, Stream<WheelVerificationResult> wheels) {
+    List<String> names = wheels.map(WheelVerificationResult::displayName).distinct().toList();
     if (!names.isEmpty()) {
       lines.add(label + String.join(", ", names));
     }
   }
 
-  private void once(String line) {
+  private void addLineIfAbsent(String line) {
     if (!lines.contains(line)) {
       lines.add(line);
     }

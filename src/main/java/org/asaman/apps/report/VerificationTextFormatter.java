@@ -15,150 +15,171 @@ import org.asaman.proof.model.VerificationFinding;
 
 /// Prints a verification for a terminal: the summary, then each wheel that needs a look.
 ///
-/// @param out takes each line, and must make control characters visible
-public record VerificationTextFormatter(Consumer<String> out, boolean quiet, boolean verbose) {
+/// @param linePrinter takes each line, and must make control characters visible
+public record VerificationTextFormatter(
+    Consumer<String> linePrinter, boolean quiet, boolean verbose) {
   private static final int MAX_WHEELS = 40;
-  private static final int MAX_LINES = 3;
-  private static final int FEW_FILES = 3;
-  private static final int MAX_FILES = 10;
-  private static final int MAX_COMMITS = 5;
+  private static final int MAX_PREVIEW_LINES = 3;
+  private static final int MAX_LOW_RISK_FILES = 3;
+  private static final int MAX_HIGH_RISK_FILES = 10;
+  private static final int MAX_LISTED_COMMITS = 5;
 
   public void print(VerificationReport report) {
-    List<WheelsWithSameFindings> failures = report.blocks();
+    List<WheelsWithSameFindings> failures = report.failuresByRelease();
     if (!quiet) {
-      report.summary().forEach(out);
-      List<String> verified = report.verified();
-      if (!verbose && verified.size() <= MAX_COMMITS) {
-        verified.forEach(out);
+      report.summary().forEach(linePrinter);
+      List<String> verifiedReleases = report.formatVerifiedReleases();
+      if (!verbose && verifiedReleases.size() <= MAX_LISTED_COMMITS) {
+        verifiedReleases.forEach(linePrinter);
       }
       if (!report.failures().isEmpty()) {
-        out.accept("");
+        linePrinter.accept("");
       }
     }
-    int widest = failures.stream().mapToInt(group -> group.subject().length()).reduce(1, Math::max);
-    List<WheelsWithSameFindings> shown =
+    int subjectWidth =
+        failures.stream().mapToInt(group -> group.subject().length()).reduce(1, Math::max);
+    List<WheelsWithSameFindings> shownFailures =
         verbose ? failures : failures.stream().limit(MAX_WHEELS).toList();
-    int wordWidth =
-        shown.stream().mapToInt(group -> group.word().toString().length()).reduce(9, Math::max);
-    String columns = "%-" + wordWidth + "s %-" + Math.min(widest, 40) + "s  %s";
-    for (WheelsWithSameFindings group : shown) {
-      out.accept(columns.formatted(group.word(), group.subject(), group.summary()));
-      String indent = " ".repeat(wordWidth + 1);
+    int labelWidth =
+        shownFailures.stream()
+            .mapToInt(group -> group.resultLabel().toString().length())
+            .reduce(9, Math::max);
+    String rowFormat = "%-" + labelWidth + "s %-" + Math.min(subjectWidth, 40) + "s  %s";
+    for (WheelsWithSameFindings group : shownFailures) {
+      linePrinter.accept(
+          rowFormat.formatted(group.resultLabel(), group.subject(), group.summary()));
+      String indent = " ".repeat(labelWidth + 1);
 
-      if (report.hasSiblings(group.artifact()) && !group.names().isEmpty()) {
-        out.accept(indent + "in " + group.names());
+      if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
+        linePrinter.accept(indent + "in " + group.formatFileNames());
       }
-      showFiles(group, indent);
-      group.hook().ifPresent(hook -> out.accept(indent + hook));
-      group.source().ifPresent(source -> out.accept(indent + source));
+      printFindings(group, indent);
+      group
+          .formatBuildHookNote()
+          .ifPresent(buildHookNote -> linePrinter.accept(indent + buildHookNote));
+      group.formatRepositoryAndCommit().ifPresent(source -> linePrinter.accept(indent + source));
     }
-    if (failures.size() > shown.size()) {
-      out.accept("and " + (failures.size() - MAX_WHEELS) + " more; --html FILE shows all");
+    if (failures.size() > shownFailures.size()) {
+      linePrinter.accept("and " + (failures.size() - MAX_WHEELS) + " more; --html FILE shows all");
     }
     report
-        .withoutSdist()
+        .formatMissingSdistSummary()
         .ifPresent(line ->
-            out.accept(
-                ("%-" + wordWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
+            linePrinter.accept(
+                ("%-" + labelWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
     if (!quiet) {
-      advise(VerificationFailureHints.on(report.failures()));
+      printHints(VerificationFailureHints.forFailures(report.failures()));
     }
     if (verbose) {
-      VerificationCoverageFormatter.leftOut(report.coverage())
-          .forEach((reason, words) -> {
-            paragraph("left out: " + words);
-            report.coverage().names(reason).forEach(name -> out.accept("  " + name));
+      VerificationCoverageFormatter.describeSkippedItems(report.coverage())
+          .forEach((reason, description) -> {
+            printParagraph("left out: " + description);
+            report.coverage().skippedNames(reason).forEach(name -> linePrinter.accept("  " + name));
           });
-      Map<VerificationFinding, String> printed = new HashMap<>();
-      report.details().forEach(detail -> explain(detail, printed));
+      Map<VerificationFinding, String> firstFileByFinding = new HashMap<>();
+      report.details().forEach(detail -> printDetail(detail, firstFileByFinding));
     }
   }
 
-  private void paragraph(String line) {
-    out.accept("");
-    out.accept(line);
+  private void printParagraph(String line) {
+    linePrinter.accept("");
+    linePrinter.accept(line);
   }
 
-  private void advise(VerificationFailureHints advice) {
-    advice
-        .rebuild()
+  private void printHints(VerificationFailureHints hints) {
+    hints
+        .rebuildHint()
         .ifPresent(
-            hint -> paragraph(hint.oneLine() + (verbose ? "" : " -v shows the whole files.")));
-    advice.hints().forEach(hint -> paragraph(hint.oneLine()));
-    if (!advice.rules().isEmpty()) {
-      paragraph(FindingTypeDocumentation.links(advice.rules()));
-    } else if (advice.accept()) {
-      out.accept("");
+            hint -> printParagraph(hint.oneLine() + (verbose ? "" : " -v shows the whole files.")));
+    hints.repositoryHints().forEach(hint -> printParagraph(hint.oneLine()));
+    if (!hints.ruleIds().isEmpty()) {
+      printParagraph(FindingTypeDocumentation.formatManualLinks(hints.ruleIds()));
+    } else if (hints.canAccept()) {
+      linePrinter.accept("");
     }
-    if (advice.accept()) {
-      out.accept(VerificationFailureHints.ACCEPT);
+    if (hints.canAccept()) {
+      linePrinter.accept(VerificationFailureHints.ACCEPT_HINT);
     }
   }
 
   /// Names or counts every file that an exception would accept.
-  private void showFiles(WheelsWithSameFindings group, String indent) {
-    List<VerificationFinding> files = group.files();
-    List<List<VerificationFinding>> folders = FindingExcerptFormatter.byFolder(files);
-    int shown = 0;
-    while (shown < folders.size()
-        && shown < (isUrgent(folders.get(shown).getFirst()) ? MAX_FILES : FEW_FILES)) {
-      List<VerificationFinding> alike = folders.get(shown);
-      VerificationFinding first = alike.getFirst();
-      if (shown > 0 || !group.summaryNamesFirstFile()) {
-        out.accept(indent + FindingExcerptFormatter.headline(alike));
+  private void printFindings(WheelsWithSameFindings group, String indent) {
+    List<VerificationFinding> findings = group.findings();
+    List<List<VerificationFinding>> findingGroups =
+        FindingExcerptFormatter.groupByDirectory(findings);
+    int shownCount = 0;
+    while (shownCount < findingGroups.size()
+        && shownCount
+            < (isHighRisk(findingGroups.get(shownCount).getFirst())
+                ? MAX_HIGH_RISK_FILES
+                : MAX_LOW_RISK_FILES)) {
+      List<VerificationFinding> similarFindings = findingGroups.get(shownCount);
+      VerificationFinding firstFinding = similarFindings.getFirst();
+      if (shownCount > 0 || !group.summaryNamesFirstFile()) {
+        linePrinter.accept(indent + FindingExcerptFormatter.formatHeadline(similarFindings));
       }
-      if (shown == 0 || first.role() != FileExecutionRisk.DATA) {
-        FindingExcerptFormatter.preview(first, shown == 0 || isUrgent(first) ? MAX_LINES : 1)
-            .forEach(code -> out.accept(indent + "  " + code));
+      if (shownCount == 0 || firstFinding.executionRisk() != FileExecutionRisk.DATA) {
+        FindingExcerptFormatter.formatPreview(
+                firstFinding, shownCount == 0 || isHighRisk(firstFinding) ? MAX_PREVIEW_LINES : 1)
+            .forEach(previewLine -> linePrinter.accept(indent + "  " + previewLine));
       }
-      shown++;
+      shownCount++;
     }
     // The first line counts all files, and not those of its folder.
-    List<VerificationFinding> rest =
+    List<VerificationFinding> omittedFindings =
         Stream.concat(
-                folders.stream().limit(1).flatMap(alike -> alike.stream().skip(1)),
-                folders.stream().skip(shown).flatMap(List::stream))
+                findingGroups.stream()
+                    .limit(1)
+                    .flatMap(similarFindings -> similarFindings.stream().skip(1)),
+                findingGroups.stream().skip(shownCount).flatMap(List::stream))
             .toList();
-    if (!rest.isEmpty()) {
-      out.accept(indent + FindingExcerptFormatter.more(rest) + "; -v shows all");
+    if (!omittedFindings.isEmpty()) {
+      linePrinter.accept(
+          indent + FindingExcerptFormatter.formatOmittedFiles(omittedFindings) + "; -v shows all");
     }
   }
 
-  private static boolean isUrgent(VerificationFinding file) {
-    return file.role() == FileExecutionRisk.STARTUP
-        || (file.role() == FileExecutionRisk.CODE && file.changesLines());
+  private static boolean isHighRisk(VerificationFinding finding) {
+    return finding.executionRisk() == FileExecutionRisk.STARTUP
+        || (finding.executionRisk() == FileExecutionRisk.CODE && finding.isModifiedFile());
   }
 
-  private void explain(VerificationReport.Detail detail, Map<VerificationFinding, String> printed) {
-    String sides = detail.findings().isEmpty() ? "" : " (- published, + " + detail.expected() + ")";
-    paragraph(detail.title() + sides);
-    detail.lines().forEach(line -> out.accept("  " + line));
+  private void printDetail(
+      VerificationReport.ComparisonDetail detail,
+      Map<VerificationFinding, String> firstFileByFinding) {
+    String diffLegend =
+        detail.findings().isEmpty() ? "" : " (- published, + " + detail.referenceLabel() + ")";
+    printParagraph(detail.title() + diffLegend);
+    detail.lines().forEach(line -> linePrinter.accept("  " + line));
     for (VerificationFinding finding : detail.findings()) {
-      out.accept(
+      linePrinter.accept(
           "  "
-              + FindingExcerptFormatter.name(finding)
+              + FindingExcerptFormatter.formatFileName(finding)
               + ": "
-              + ResultAndFindingFormatter.what(finding)
-              + (finding.rule() == FindingType.CHANGED_SINCE_ACCEPTED
+              + ResultAndFindingFormatter.describeFinding(finding)
+              + (finding.type() == FindingType.CHANGED_SINCE_ACCEPTED
                   ? " (- published, + accepted)"
                   : ""));
-      String earlier =
-          finding.excerpt().isEmpty() ? null : printed.putIfAbsent(finding, detail.filename());
-      if (earlier != null) {
-        out.accept("      see " + earlier + " above");
+      String earlierFileName =
+          finding.excerpt().isEmpty()
+              ? null
+              : firstFileByFinding.putIfAbsent(finding, detail.filename());
+      if (earlierFileName != null) {
+        linePrinter.accept("      see " + earlierFileName + " above");
         continue;
       }
-      for (ArchiveDifference listing : finding.listings()) {
-        out.accept("    " + listing.place() + " (published | rebuilt)");
-        listing.lines().forEach(line -> out.accept("      " + line));
+      for (ArchiveDifference listing : finding.disassemblyDiffs()) {
+        linePrinter.accept("    " + listing.place() + " (published | rebuilt)");
+        listing.lines().forEach(line -> linePrinter.accept("      " + line));
       }
-      FindingPreviewLineSelector.changes(finding)
-          .limit(finding.differs() ? Long.MAX_VALUE : 10)
-          .forEach(line -> out.accept("      " + line));
+      FindingPreviewLineSelector.findChangedLines(finding)
+          .limit(finding.isMismatch() ? Long.MAX_VALUE : 10)
+          .forEach(line -> linePrinter.accept("      " + line));
       finding
           .excerpt()
-          .ifPresent(text ->
-              FindingExcerptFormatter.numbered(text).forEach(line -> out.accept("    " + line)));
+          .ifPresent(excerpt ->
+              FindingExcerptFormatter.formatWithLineNumbers(excerpt)
+                  .forEach(line -> linePrinter.accept("    " + line)));
     }
   }
 }

@@ -24,189 +24,219 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.OpenAndAcceptedViolations;
 import org.asaman.proof.policy.PolicyDecisionStatus;
 import org.asaman.proof.policy.VerificationPolicyDecision;
+import org.asaman.proof.policy.ViolationsByAcceptance;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
 /// Wheels of one release with the same decision and findings at one link. Reports show them once.
 ///
-/// @param files the open findings, the worst first
+/// @param findings the open findings, the worst first
 public record WheelsWithSameFindings(
     List<WheelWithPolicyDecisions> wheels,
     VerificationPolicyDecision<?> decision,
-    VerificationResultLabel word,
+    VerificationResultLabel resultLabel,
     String summary,
-    List<VerificationFinding> files) {
+    List<VerificationFinding> findings) {
   static final Comparator<WheelsWithSameFindings> WORST_FIRST =
-      Comparator.comparing((WheelsWithSameFindings group) -> !group.differs())
-          .thenComparing(group -> !group.first().isAltered())
-          .thenComparing(WheelsWithSameFindings::worst, VerificationFinding.WORST_FIRST);
+      Comparator.comparing((WheelsWithSameFindings group) -> !group.hasDifferences())
+          .thenComparing(group -> !group.firstResult().isAltered())
+          .thenComparing(WheelsWithSameFindings::worstFinding, VerificationFinding.WORST_FIRST);
 
   /// Keeps the order of the items.
-  static <T> Stream<List<T>> alike(Stream<T> items, Function<T, ?> key) {
+  static <T> Stream<List<T>> groupBy(Stream<T> items, Function<T, ?> keyExtractor) {
     Map<Object, List<T>> groups = new LinkedHashMap<>();
     items.forEach(
-        item -> groups.computeIfAbsent(key.apply(item), _ -> new ArrayList<>()).add(item));
+        item -> groups.computeIfAbsent(keyExtractor.apply(item), _ -> new ArrayList<>()).add(item));
     return groups.values().stream();
   }
 
-  static Stream<WheelsWithSameFindings> ofFailingWheels(List<WheelWithPolicyDecisions> all) {
-    return alike(all.stream().filter(one -> one.wheel().fails()), one -> of(List.of(one)).key())
+  static Stream<WheelsWithSameFindings> groupFailingWheels(List<WheelWithPolicyDecisions> entries) {
+    return groupBy(
+            entries.stream().filter(entry -> entry.wheelDecision().fails()),
+            entry -> of(List.of(entry)).groupingKey())
         .map(WheelsWithSameFindings::of);
   }
 
   /// One group for the wheels of a release, even if their findings differ. A finding that reads
   /// like an earlier one is left out.
-  static List<WheelsWithSameFindings> byRelease(List<WheelsWithSameFindings> groups) {
-    return alike(
+  static List<WheelsWithSameFindings> mergeByRelease(List<WheelsWithSameFindings> groups) {
+    return groupBy(
             groups.stream(),
             group ->
-                group.needsSummary() || group.repository().isPresent()
+                group.needsSummary() || group.repositoryResult().isPresent()
                     ? group
-                    : List.of(group.subject(), group.word))
-        .map(WheelsWithSameFindings::joined)
+                    : List.of(group.subject(), group.resultLabel))
+        .map(WheelsWithSameFindings::merge)
         .toList();
   }
 
-  private static WheelsWithSameFindings joined(List<WheelsWithSameFindings> groups) {
-    WheelsWithSameFindings first = groups.getFirst();
+  private static WheelsWithSameFindings merge(List<WheelsWithSameFindings> groups) {
+    WheelsWithSameFindings firstGroup = groups.getFirst();
     if (groups.size() == 1) {
-      return first;
+      return firstGroup;
     }
-    List<VerificationFinding> files =
-        alike(
-                groups.stream().flatMap(group -> group.files.stream()),
-                file ->
+    List<VerificationFinding> findings =
+        groupBy(
+                groups.stream().flatMap(group -> group.findings.stream()),
+                finding ->
                     List.of(
-                        FindingExcerptFormatter.headline(file),
-                        FindingPreviewLineSelector.of(file, FindingPreviewLineSelector.STORED)))
+                        FindingExcerptFormatter.formatHeadline(finding),
+                        FindingPreviewLineSelector.selectLines(
+                            finding, FindingPreviewLineSelector.MAX_LINES_IN_JSON)))
             .map(List::getFirst)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
     return new WheelsWithSameFindings(
         groups.stream().flatMap(group -> group.wheels.stream()).toList(),
-        first.decision,
-        first.word,
-        FindingExcerptFormatter.headline(files.getFirst())
-            + ResultAndFindingFormatter.andMore(files.size() - 1),
-        files);
+        firstGroup.decision,
+        firstGroup.resultLabel,
+        FindingExcerptFormatter.formatHeadline(findings.getFirst())
+            + ResultAndFindingFormatter.formatMoreFilesSuffix(findings.size() - 1),
+        findings);
   }
 
-  static List<WheelsWithSameFindings> ofRepositories(List<WheelWithPolicyDecisions> all) {
-    return alike(
-            all.stream().filter(one -> one.source().isPresent()),
-            one -> List.of(one.result().subject(), one.source()))
-        .map(same -> {
+  static List<WheelsWithSameFindings> groupByRepositoryResult(
+      List<WheelWithPolicyDecisions> entries) {
+    return groupBy(
+            entries.stream().filter(entry -> entry.repositoryDecision().isPresent()),
+            entry -> List.of(entry.result().displayName(), entry.repositoryDecision()))
+        .map(groupWheels -> {
           VerificationPolicyDecision<GitRepositoryCheckResult> decision =
-              same.getFirst().source().orElseThrow();
-          GitRepositoryCheckResult open = decision.open();
+              groupWheels.getFirst().repositoryDecision().orElseThrow();
+          GitRepositoryCheckResult repositoryResult = decision.remainingResult();
           return new WheelsWithSameFindings(
-              same, decision, open.word(), open.summary(), open.files());
+              groupWheels,
+              decision,
+              repositoryResult.label(),
+              repositoryResult.summary(),
+              repositoryResult.blockingFindings());
         })
-        .sorted(Comparator.comparing(group -> FindingExcerptFormatter.worstRole(group.files)))
+        .sorted(Comparator.comparing(group -> FindingExcerptFormatter.highestRisk(group.findings)))
         .toList();
   }
 
-  private static WheelsWithSameFindings of(List<WheelWithPolicyDecisions> same) {
-    WheelVerificationResult wheel = same.getFirst().result();
-    VerificationPolicyDecision<WheelToSdistStageResult> decision = same.getFirst().wheel();
-    List<VerificationFinding> files = new ArrayList<>(decision.open().withoutNotes());
-    decision.review().open().stream()
-        .filter(one -> one.check() == AcceptedFinding.Check.UPDATE)
-        .forEach(one -> one.finding().ifPresent(files::add));
-    files.removeIf(one ->
-        wheel.result() == WheelMatchLevel.DIFFERS
-            && one.concern().result() == WheelMatchLevel.REPACKED);
-    files.sort(VerificationFinding.WORST_FIRST);
+  private static WheelsWithSameFindings of(List<WheelWithPolicyDecisions> groupWheels) {
+    WheelVerificationResult wheel = groupWheels.getFirst().result();
+    VerificationPolicyDecision<WheelToSdistStageResult> decision =
+        groupWheels.getFirst().wheelDecision();
+    List<VerificationFinding> findings =
+        new ArrayList<>(decision.remainingResult().findingsWithoutNotes());
+    decision.violations().unacceptedViolations().stream()
+        .filter(violation -> violation.check() == AcceptedFinding.Check.UPDATE)
+        .forEach(violation -> violation.finding().ifPresent(findings::add));
+    findings.removeIf(finding ->
+        wheel.matchLevel() == WheelMatchLevel.DIFFERS
+            && finding.category().matchLevel() == WheelMatchLevel.REPACKED);
+    findings.sort(VerificationFinding.WORST_FIRST);
     return new WheelsWithSameFindings(
-        same, decision, wheel.outcome().word(), summary(wheel, decision.review(), files), files);
+        groupWheels,
+        decision,
+        wheel.wheelComparison().label(),
+        formatSummary(wheel, decision.violations(), findings),
+        findings);
   }
 
   /// The outcome's own summary may name a file that is accepted by now.
-  private static String summary(
+  private static String formatSummary(
       WheelVerificationResult wheel,
-      OpenAndAcceptedViolations review,
-      List<VerificationFinding> files) {
-    boolean restated =
-        !review.accepted().isEmpty()
-            || files.stream()
-                .map(VerificationFinding::rule)
+      ViolationsByAcceptance violations,
+      List<VerificationFinding> findings) {
+    boolean needsNewSummary =
+        !violations.acceptedViolations().isEmpty()
+            || findings.stream()
+                .map(VerificationFinding::type)
                 .anyMatch(
                     Set.of(FindingType.CHANGED_SINCE_ACCEPTED, FindingType.NEW_IN_UPDATE)
                         ::contains);
-    if (restated
-        && !review.open().isEmpty()
-        && review.open().stream().allMatch(one -> one.finding().isPresent())) {
-      return FindingExcerptFormatter.headline(files.getFirst())
-          + ResultAndFindingFormatter.andMore(files.size() - 1);
+    if (needsNewSummary
+        && !violations.unacceptedViolations().isEmpty()
+        && violations.unacceptedViolations().stream()
+            .allMatch(violation -> violation.finding().isPresent())) {
+      return FindingExcerptFormatter.formatHeadline(findings.getFirst())
+          + ResultAndFindingFormatter.formatMoreFilesSuffix(findings.size() - 1);
     }
-    if (wheel.outcome() instanceof QuickCheckResult screening
-        && (screening.isTraced() || (restated && files.isEmpty()))) {
+    if (wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+        && (quickCheck.isExplainedBySdist() || (needsNewSummary && findings.isEmpty()))) {
       return "only a rebuild can give the result that you require: run without --quick";
     }
     List<String> parts = new ArrayList<>(List.of(wheel.summary()));
-    wheel.publication().earlierSdist().ifPresent(version -> parts.add(version + " had one"));
+    wheel
+        .publication()
+        .lastVersionWithSdist()
+        .ifPresent(version -> parts.add(version + " had one"));
     wheel
         .votes()
-        .filter(all -> !all.suffice() && (!all.agreeing().isEmpty() || !all.fromHere()))
-        .ifPresent(all -> parts.add(all.toString()));
+        .filter(votes ->
+            !votes.reachesQuorum()
+                && (!votes.confirmingVotes().isEmpty() || !votes.includesLocalRebuild()))
+        .ifPresent(votes -> parts.add(votes.toString()));
     parts.remove("");
     return String.join("; ", parts);
   }
 
-  private List<?> key() {
-    List<VerificationFinding> shown =
-        files.stream().map(file -> file.identified(Optional.empty())).toList();
-    return List.of(subject(), word, summary, decision.ruling(), listedAt(), shown);
+  private List<?> groupingKey() {
+    List<VerificationFinding> comparableFindings =
+        findings.stream().map(finding -> finding.withFingerprint(Optional.empty())).toList();
+    return List.of(
+        subject(),
+        resultLabel,
+        summary,
+        decision.status(),
+        requirementLocation(),
+        comparableFindings);
   }
 
   /// What fails without a finding, such as a moved tag, may hold any code.
-  private VerificationFinding worst() {
-    List<VerificationFinding> all =
-        files.isEmpty() && repository().isEmpty() ? first().deepestCheck().withoutNotes() : files;
-    return all.isEmpty() ? VerificationFinding.of(FindingType.MACHINE_CODE, "") : all.getFirst();
+  private VerificationFinding worstFinding() {
+    List<VerificationFinding> candidates =
+        findings.isEmpty() && repositoryResult().isEmpty()
+            ? firstResult().effectiveWheelComparison().findingsWithoutNotes()
+            : findings;
+    return candidates.isEmpty()
+        ? VerificationFinding.of(FindingType.MACHINE_CODE, "")
+        : candidates.getFirst();
   }
 
-  private boolean differs() {
+  private boolean hasDifferences() {
     return Set.of(
                 VerificationResultLabel.DIFFERS,
                 VerificationResultLabel.UNEXPLAINED,
                 VerificationResultLabel.REPOSITORY_DIFFERS)
-            .contains(word)
-        || (word == VerificationResultLabel.UNKNOWN
-            && !first().deepestCheck().withoutNotes().isEmpty());
+            .contains(resultLabel)
+        || (resultLabel == VerificationResultLabel.UNKNOWN
+            && !firstResult().effectiveWheelComparison().findingsWithoutNotes().isEmpty());
   }
 
-  WheelVerificationResult first() {
+  WheelVerificationResult firstResult() {
     return wheels.getFirst().result();
   }
 
   DistributionFileId artifact() {
-    return first().artifact();
+    return firstResult().artifact();
   }
 
   String subject() {
-    return first().subject();
+    return firstResult().displayName();
   }
 
-  Optional<LineLocation> listedAt() {
-    return first().listedAt();
+  Optional<LineLocation> requirementLocation() {
+    return firstResult().requirementLocation();
   }
 
   /// Whether there is no more to say than that the release has no sdist.
   boolean onlyLacksSdist() {
-    return repository().isEmpty()
-        && first().has(MismatchOrFailureCause.NO_SDIST)
-        && files.isEmpty()
-        && word == VerificationResultLabel.UNKNOWN
+    return repositoryResult().isEmpty()
+        && firstResult().hasCause(MismatchOrFailureCause.NO_SDIST)
+        && findings.isEmpty()
+        && resultLabel == VerificationResultLabel.UNKNOWN
         && !isUnconfirmed();
   }
 
   /// Says that the sdist has code that may explain the findings of a screen.
-  Optional<String> hook() {
-    return decision.open() instanceof QuickCheckResult screen && !files.isEmpty()
-        ? screen
+  Optional<String> formatBuildHookNote() {
+    return decision.remainingResult() instanceof QuickCheckResult quickCheck && !findings.isEmpty()
+        ? quickCheck
             .buildHook()
             .map(name ->
                 "the source distribution has a build hook ("
@@ -216,54 +246,59 @@ public record WheelsWithSameFindings(
   }
 
   boolean isUnconfirmed() {
-    return decision.ruling() == PolicyDecisionStatus.UNCONFIRMED;
+    return decision.status() == PolicyDecisionStatus.UNCONFIRMED;
   }
 
   /// Whether the summary already names the first file and what is wrong with it.
   boolean summaryNamesFirstFile() {
-    return !files.isEmpty()
-        && summary.startsWith(FindingExcerptFormatter.headline(files.getFirst()));
+    return !findings.isEmpty()
+        && summary.startsWith(FindingExcerptFormatter.formatHeadline(findings.getFirst()));
   }
 
   /// Whether the summary says more than the files do.
   boolean needsSummary() {
-    return !summaryNamesFirstFile() || first().votes().isPresent();
+    return !summaryNamesFirstFile() || firstResult().votes().isPresent();
   }
 
   /// What is left open, if the group is about the link to the commit.
-  Optional<GitRepositoryCheckResult> repository() {
-    return decision.open() instanceof GitRepositoryCheckResult open
-        ? Optional.of(open)
+  Optional<GitRepositoryCheckResult> repositoryResult() {
+    return decision.remainingResult() instanceof GitRepositoryCheckResult repositoryResult
+        ? Optional.of(repositoryResult)
         : Optional.empty();
   }
 
-  List<GitRepositoryCheckResult.Obstacle> obstacles() {
-    return repository().map(GitRepositoryCheckResult::obstacles).orElse(List.of());
+  List<GitRepositoryCheckResult.RepositoryProblem> repositoryObstacles() {
+    return repositoryResult().map(GitRepositoryCheckResult::problems).orElse(List.of());
   }
 
   /// The repository and commit, in words.
-  Optional<String> source() {
-    return repository()
+  Optional<String> formatRepositoryAndCommit() {
+    return repositoryResult()
         .flatMap(GitRepositoryCheckResult::source)
-        .map(one -> "repository: " + one.sentence());
+        .map(commitSource -> "repository: " + commitSource.describe());
   }
 
   /// That of the file that was compared; empty if it is unknown.
   String sha256() {
-    return repository().map(open -> open.file().sha256()).orElse(artifact().sha256());
+    return repositoryResult()
+        .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().sha256())
+        .orElse(artifact().sha256());
   }
 
   /// Names the first file and counts the others.
-  String names() {
-    String more =
+  String formatFileNames() {
+    String otherWheelsSuffix =
         wheels.size() == 1
             ? ""
             : " and "
                 + ProblemFormatter.pluralize(wheels.size() - 1, "more wheel")
-                + (wheels.stream().map(one -> of(List.of(one)).key()).distinct().count() > 1
-                        && !files.isEmpty()
+                + (wheels.stream().map(entry -> of(List.of(entry)).groupingKey()).distinct().count()
+                            > 1
+                        && !findings.isEmpty()
                     ? ", whose findings are not all the same; -v shows each"
                     : "");
-    return repository().map(open -> open.file().filename()).orElse(artifact().filename() + more);
+    return repositoryResult()
+        .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().filename())
+        .orElse(artifact().filename() + otherWheelsSuffix);
   }
 }

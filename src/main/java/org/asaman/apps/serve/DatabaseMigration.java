@@ -8,10 +8,10 @@ import org.jdbi.v3.core.Jdbi;
 
 /// A step of the database from one version to the next: a file of `db/`. Flyway itself looks for
 /// such files only in folders and jars, and the installed program has neither.
-record DatabaseMigration(int number, String name) implements JavaMigration {
+record DatabaseMigration(int versionNumber, String name) implements JavaMigration {
   @Override
   public MigrationVersion getVersion() {
-    return MigrationVersion.fromVersion("" + number);
+    return MigrationVersion.fromVersion("" + versionNumber);
   }
 
   @Override
@@ -21,7 +21,7 @@ record DatabaseMigration(int number, String name) implements JavaMigration {
 
   @Override
   public Integer getChecksum() {
-    return text().hashCode();
+    return readSql().hashCode();
   }
 
   @Override
@@ -29,15 +29,15 @@ record DatabaseMigration(int number, String name) implements JavaMigration {
     return true;
   }
 
-  private String text() {
-    return ClasspathResources.text("apps/serve/db/%d-%s.sql".formatted(number, name));
+  private String readSql() {
+    return ClasspathResources.text("apps/serve/db/%d-%s.sql".formatted(versionNumber, name));
   }
 
   @Override
   public void migrate(Context context) {
     Jdbi.create(context.getConnection())
         .useHandle(handle -> {
-          int[] _ = handle.createScript(text()).execute();
+          int[] _ = handle.createScript(readSql()).execute();
         });
   }
 }

@@ -19,108 +19,121 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Hands out files of the index, as far as the policy allows it.
 ///
-/// @param checked files of the store whose bytes were looked at: once is enough for many parts
+/// @param verifiedPaths files of the store whose bytes were looked at: once is enough for many
+///   parts
 record FileDownloadHandler(
-    ServerPackageCatalog catalogue,
+    ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
     PackageIndexClient index,
     DiskCacheStore store,
-    WheelVerificationDatabase wheels,
-    ServerEventLogger log,
-    Map<Digest, Path> checked) {
-  private static final String METADATA = ".metadata";
-  private static final int LARGEST_METADATA = 16 << 20;
-  private static final int ASKED_BY_A_DOWNLOAD = 5;
-  private static final int LONGEST_PHRASE = 300;
+    WheelVerificationDatabase database,
+    ServerEventLogger eventLogger,
+    Map<Digest, Path> verifiedPaths) {
+  private static final String METADATA_SUFFIX = ".metadata";
+  private static final int MAX_METADATA_BYTES = 16 << 20;
+  private static final int DOWNLOAD_QUEUE_PRIORITY = 5;
+  private static final int MAX_REASON_PHRASE_CHARS = 300;
 
-  void send(ServerRequest request, ServerResponse answer) throws IOException {
-    Optional<ServerPackageCatalog.Offer> offer =
-        ProjectName.tryParse(request.path().pathParameters().get("name")).flatMap(catalogue::of);
-    String wanted = request.path().pathParameters().get("file");
-    Optional<DistributionFile> file = offer.flatMap(found -> file(found, wanted));
+  void handleDownload(ServerRequest request, ServerResponse response) throws IOException {
+    Optional<ServerPackageCatalog.ProjectListing> listing =
+        ProjectName.tryParse(request.path().pathParameters().get("name"))
+            .flatMap(catalog::findProject);
+    String requestedFileName = request.path().pathParameters().get("file");
+    Optional<DistributionFile> file =
+        listing.flatMap(projectListing -> findFile(projectListing, requestedFileName));
     if (file.isPresent()) {
-      send(offer.orElseThrow(), file.get(), request, answer);
+      sendDistribution(listing.orElseThrow(), file.get(), request, response);
       return;
     }
     Optional<byte[]> metadata =
-        Optional.of(wanted)
-            .filter(name -> name.endsWith(METADATA))
-            .map(name -> name.substring(0, name.length() - METADATA.length()))
-            .flatMap(name -> offer.flatMap(found -> file(found, name)))
-            .flatMap(this::metadata);
+        Optional.of(requestedFileName)
+            .filter(name -> name.endsWith(METADATA_SUFFIX))
+            .map(name -> name.substring(0, name.length() - METADATA_SUFFIX.length()))
+            .flatMap(name -> listing.flatMap(projectListing -> findFile(projectListing, name)))
+            .flatMap(this::fetchMetadata);
     if (metadata.isPresent()) {
-      answer.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.BYTES);
-      answer.send(metadata.get());
+      response.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.OCTET_STREAM_TYPE);
+      response.send(metadata.get());
     } else {
-      HttpResponseSender.refuse(answer, Status.NOT_FOUND_404, "there is no such file");
+      HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
     }
   }
 
-  private static Optional<DistributionFile> file(ServerPackageCatalog.Offer offer, String name) {
-    return offer.project().files().stream().filter(one -> one.filename().equals(name)).findFirst();
+  private static Optional<DistributionFile> findFile(
+      ServerPackageCatalog.ProjectListing listing, String name) {
+    return listing.project().files().stream()
+        .filter(file -> file.filename().equals(name))
+        .findFirst();
   }
 
   /// What a wheel needs, if the index has it, with the hash that it states.
-  private Optional<byte[]> metadata(DistributionFile file) {
+  private Optional<byte[]> fetchMetadata(DistributionFile file) {
     return file.metadataHash()
         .flatMap(hash ->
             index
-                .fetchBytes(URI.create(file.url() + METADATA), LARGEST_METADATA)
+                .fetchBytes(URI.create(file.url() + METADATA_SUFFIX), MAX_METADATA_BYTES)
                 .filter(content -> Hash.sha256(Digest.of(content).hash()).equals(hash)));
   }
 
-  private void send(
-      ServerPackageCatalog.Offer offer,
+  private void sendDistribution(
+      ServerPackageCatalog.ProjectListing listing,
       DistributionFile file,
       ServerRequest request,
-      ServerResponse answer)
+      ServerResponse response)
       throws IOException {
-    catalogue.wanted(offer, file, ASKED_BY_A_DOWNLOAD);
-    ProjectName project = offer.project().name();
-    String why = offer.objections().getOrDefault(file, "");
-    if (file.isWheel() && !why.isEmpty()) {
+    catalog.prioritizeDownloadedFile(listing, file, DOWNLOAD_QUEUE_PRIORITY);
+    ProjectName project = listing.project().name();
+    String unverifiedReason = listing.unverifiedReasons().getOrDefault(file, "");
+    if (file.isWheel() && !unverifiedReason.isEmpty()) {
       if (policy == UnverifiedWheelServingPolicy.STRICT) {
-        String reason = why + ServerBaseUrl.of(request).more(project);
-        answer.status(Status.create(Status.FORBIDDEN_403.code(), phrase("asaman: " + reason)));
-        HttpResponseSender.send(answer, "text/plain", reason + "\n");
+        String reason =
+            unverifiedReason + ServerBaseUrl.of(request).formatProjectLinkSuffix(project);
+        response.status(
+            Status.create(Status.FORBIDDEN_403.code(), toReasonPhrase("asaman: " + reason)));
+        HttpResponseSender.sendText(response, "text/plain", reason + "\n");
         return;
       }
-      log.served(file.filename(), why);
+      eventLogger.logUnverifiedDownload(file.filename(), unverifiedReason);
     }
     String sha256 = file.sha256().orElse("");
-    if (!sha256.isEmpty() && HttpResponseSender.isKnown(request, answer, "\"" + sha256 + "\"")) {
+    if (!sha256.isEmpty()
+        && HttpResponseSender.sendNotModifiedIfCached(request, response, "\"" + sha256 + "\"")) {
       return;
     }
-    answer.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.BYTES);
-    Optional<Digest> content = sha256.isEmpty() ? Optional.empty() : store.findBySha256(sha256);
-    if (content.isEmpty() && file.url().equals(WheelVerificationDatabase.Built.PLACE)) {
-      content = wheels.content(sha256).map(store::put);
-      content.ifPresent(store::indexBySha256);
+    response.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.OCTET_STREAM_TYPE);
+    Optional<Digest> cachedDigest =
+        sha256.isEmpty() ? Optional.empty() : store.findBySha256(sha256);
+    if (cachedDigest.isEmpty()
+        && file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)) {
+      cachedDigest = database.findBuiltWheelContent(sha256).map(store::put);
+      cachedDigest.ifPresent(store::indexBySha256);
     }
-    if (content.isEmpty() && policy == UnverifiedWheelServingPolicy.STRICT) {
+    if (cachedDigest.isEmpty() && policy == UnverifiedWheelServingPolicy.STRICT) {
       // Not a byte goes out that is not checked.
-      content = Optional.of(index.downloadPinned(project, file, store));
+      cachedDigest = Optional.of(index.downloadPinned(project, file, store));
     }
-    if (content.isPresent()) {
-      HttpResponseSender.send(
-          checked.computeIfAbsent(content.get(), store::verifiedPath), request, answer);
+    if (cachedDigest.isPresent()) {
+      HttpResponseSender.sendFile(
+          verifiedPaths.computeIfAbsent(cachedDigest.get(), store::verifiedPath),
+          request,
+          response);
     } else if (request.prologue().method().equals(Method.HEAD)) {
-      file.size().ifPresent(answer::contentLength);
-      answer.send();
+      file.size().ifPresent(response::contentLength);
+      response.send();
     } else {
       index.streamAndCache(
           file,
           () -> {
-            file.size().ifPresent(answer::contentLength);
-            return answer.outputStream();
+            file.size().ifPresent(response::contentLength);
+            return response.outputStream();
           },
           store);
     }
   }
 
   /// What a status line can hold.
-  private static String phrase(String text) {
-    String plain = text.replaceAll("[^ -~]+", " ");
-    return plain.substring(0, Math.min(plain.length(), LONGEST_PHRASE));
+  private static String toReasonPhrase(String text) {
+    String asciiText = text.replaceAll("[^ -~]+", " ");
+    return asciiText.substring(0, Math.min(asciiText.length(), MAX_REASON_PHRASE_CHARS));
   }
 }

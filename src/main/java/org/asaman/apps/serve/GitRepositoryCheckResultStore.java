@@ -9,26 +9,29 @@ import org.asaman.proof.verify.GitRepositoryCheckResultJson;
 
 /// The comparisons with repositories in the server's database.
 record GitRepositoryCheckResultStore(SqlStatementRunner database) {
-  private static final Duration PAUSE = Duration.ofMinutes(10);
-  private static final String QUEUE =
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
+  private static final String REQUEUE_SQL_PREFIX =
       "update wheel set state = 'queued', attempts = 0, due = :due where state in ('done', 'built') and ";
 
   /// Replaces the outcome of a file, if it is still this worker's.
-  void keep(WheelVerificationRow wheel, String worker, Optional<GitRepositoryCheckResult> outcome) {
-    String json = outcome.map(GitRepositoryCheckResultJson::brief).orElse("");
+  void saveResult(
+      WheelVerificationRow wheel, String workerId, Optional<GitRepositoryCheckResult> checkResult) {
+    String json = checkResult.map(GitRepositoryCheckResultJson::serializeWithoutDiffs).orElse("");
     database.update(
         "update wheel set repository = :json where sha256 = :sha256 and worker = :worker",
-        Map.of("json", json, "sha256", wheel.sha256(), "worker", worker));
+        Map.of("json", json, "sha256", wheel.sha256(), "worker", workerId));
   }
 
   /// Queues the files that were verified without their repository. Their results stay.
   void queueUnchecked() {
-    database.update(QUEUE + "repository = ''", Map.of("due", 0));
+    database.update(REQUEUE_SQL_PREFIX + "repository = ''", Map.of("due", 0));
   }
 
   /// Queues a file whose code host did not answer.
-  void retry(WheelVerificationRow wheel) {
-    long due = Instant.now().plus(PAUSE).getEpochSecond();
-    database.update(QUEUE + "sha256 = :sha256", Map.of("due", due, "sha256", wheel.sha256()));
+  void scheduleRetry(WheelVerificationRow wheel) {
+    long dueEpochSeconds = Instant.now().plus(RETRY_DELAY).getEpochSecond();
+    database.update(
+        REQUEUE_SQL_PREFIX + "sha256 = :sha256",
+        Map.of("due", dueEpochSeconds, "sha256", wheel.sha256()));
   }
 }

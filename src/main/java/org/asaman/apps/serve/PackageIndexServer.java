@@ -47,141 +47,176 @@ import org.asaman.proof.verify.WheelVerificationResultJson;
 
 /// An index for pip and others that says of each wheel whether it is proven to match its source.
 public final class PackageIndexServer implements AutoCloseable {
-  private static final Duration WATCH = Duration.ofHours(1);
-  private static final Duration IDLE = Duration.ofMinutes(1);
-  private static final int MOST_CONNECTIONS = 50_000;
-  private static final int LARGEST_REQUEST = 1 << 16;
-  private static final Predicate<Method> READING = Method.predicate(Method.GET, Method.HEAD);
+  private static final Duration RELEASE_POLL_INTERVAL = Duration.ofHours(1);
+  private static final Duration IDLE_CONNECTION_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_CONNECTIONS = 50_000;
+  private static final int MAX_REQUEST_BYTES = 1 << 16;
+  private static final Predicate<Method> GET_OR_HEAD = Method.predicate(Method.GET, Method.HEAD);
 
-  private final ServerPackageCatalog catalogue;
-  private final WheelVerificationDatabase wheels;
+  private final ServerPackageCatalog catalog;
+  private final WheelVerificationDatabase database;
   private final VerificationWorkerPool workers;
-  private final Thread watcher;
+  private final Thread releasePoller;
   private final WebServer server;
 
   /// Where it listens.
   ///
   /// @param certificate for TLS, with its key in the second file
-  public record Place(String host, int port, Optional<Path> certificate, Optional<Path> key) {}
+  public record ListenOptions(
+      String host, int port, Optional<Path> certificate, Optional<Path> privateKey) {}
 
   /// What is good enough, and what becomes of the rest.
-  public record Rules(
-      UnverifiedWheelServingPolicy policy, WheelMatchLevel require, VerificationConfig config) {}
+  public record PolicyOptions(
+      UnverifiedWheelServingPolicy servingPolicy,
+      WheelMatchLevel requiredMatchLevel,
+      VerificationConfig config) {}
 
   /// What it works with.
   ///
-  /// @param index the one behind this one
-  /// @param evidence the folder of signed results
-  /// @param program its name and version
-  /// @param jobs how many wheels are verified at once
-  /// @param log takes a line of JSON for whatever happens
-  public record Parts(
-      WheelVerificationDatabase wheels,
-      ServerJobExecutor verifier,
-      PackageIndexClient index,
-      DiskCacheStore store,
-      Path evidence,
-      String program,
-      int jobs,
+  /// @param upstreamIndex the one behind this one
+  /// @param attestationDirectory the folder of signed results
+  /// @param programNameAndVersion its name and version
+  /// @param workerCount how many wheels are verified at once
+  /// @param logSink takes a line of JSON for whatever happens
+  public record Dependencies(
+      WheelVerificationDatabase database,
+      ServerJobExecutor jobExecutor,
+      PackageIndexClient upstreamIndex,
+      DiskCacheStore cache,
+      Path attestationDirectory,
+      String programNameAndVersion,
+      int workerCount,
       InstantSource clock,
-      Consumer<String> log) {}
+      Consumer<String> logSink) {}
 
   /// Listens at once, and verifies what is in the queue.
-  public PackageIndexServer(Place place, Rules rules, Parts parts) {
-    ServerEventLogger log = new ServerEventLogger(parts.log());
-    UnverifiedDistributionFinder unproven =
+  public PackageIndexServer(
+      ListenOptions listenOptions, PolicyOptions policyOptions, Dependencies dependencies) {
+    ServerEventLogger log = new ServerEventLogger(dependencies.logSink());
+    UnverifiedDistributionFinder unverifiedFinder =
         new UnverifiedDistributionFinder(
-            new VerificationPolicy(rules.require(), rules.config()),
-            sha256 -> parts.wheels().report(sha256).map(WheelVerificationResultJson::read));
-    if (unproven.policy().requiresRepository()) {
-      parts.wheels().repositories().queueUnchecked();
+            new VerificationPolicy(policyOptions.requiredMatchLevel(), policyOptions.config()),
+            sha256 ->
+                dependencies
+                    .database()
+                    .findReportJson(sha256)
+                    .map(WheelVerificationResultJson::deserialize));
+    if (unverifiedFinder.policy().requiresRepository()) {
+      dependencies.database().repositoryResultStore().queueUnchecked();
     }
-    this.wheels = parts.wheels();
-    this.catalogue = new ServerPackageCatalog(parts, unproven, rules.policy());
-    SimpleIndexApiHandler simple = new SimpleIndexApiHandler(catalogue, rules.policy(), wheels);
+    this.database = dependencies.database();
+    this.catalog =
+        new ServerPackageCatalog(dependencies, unverifiedFinder, policyOptions.servingPolicy());
+    SimpleIndexApiHandler simpleApi =
+        new SimpleIndexApiHandler(catalog, policyOptions.servingPolicy(), database);
     FileDownloadHandler downloads =
         new FileDownloadHandler(
-            catalogue,
-            rules.policy(),
-            parts.index(),
-            parts.store(),
-            wheels,
+            catalog,
+            policyOptions.servingPolicy(),
+            dependencies.upstreamIndex(),
+            dependencies.cache(),
+            database,
             log,
             new ConcurrentHashMap<>());
-    Folder evidence = new Folder(parts.evidence(), "evidence/");
-    Folder logs = new Folder(parts.store().root().resolve("logs"), "logs/");
-    StatusPageHandler pages =
+    StaticFileHandler attestationFiles =
+        new StaticFileHandler(dependencies.attestationDirectory(), "evidence/");
+    StaticFileHandler logFiles =
+        new StaticFileHandler(dependencies.cache().root().resolve("logs"), "logs/");
+    StatusPageHandler statusPages =
         new StatusPageHandler(
-            wheels, unproven, rules.policy(), parts.program(), evidence, logs, log);
-    RestApiHandler api = new RestApiHandler(wheels, catalogue);
+            database,
+            unverifiedFinder,
+            policyOptions.servingPolicy(),
+            dependencies.programNameAndVersion(),
+            attestationFiles,
+            logFiles,
+            log);
+    RestApiHandler api = new RestApiHandler(database, catalog);
     HttpRouting.Builder routing = HttpRouting.builder();
-    routing.addFilter(PackageIndexServer::end).addFilter(log::request);
-    if (isLocal(place.host())) {
-      routing.addFilter(PackageIndexServer::requireLocalName);
+    routing.addFilter(PackageIndexServer::closeConnectionIfNeeded).addFilter(log::request);
+    if (isLoopbackHost(listenOptions.host())) {
+      routing.addFilter(PackageIndexServer::requireLoopbackHostHeader);
     }
-    get(routing, "/simple/", simple::projects);
-    get(routing, "/simple/{name}", simple::project);
-    get(routing, "/simple/{name}/", simple::project);
-    get(routing, "/files/{name}/{file}", downloads::send);
-    get(routing, "/evidence/*", evidence::send);
-    get(routing, "/logs/*", logs::send);
-    get(routing, "/health", (_, answer) -> health(answer));
-    pages.routes(routing);
-    api.routes(routing);
-    get(
+    addGetRoute(routing, "/simple/", simpleApi::sendProjectList);
+    addGetRoute(routing, "/simple/{name}", simpleApi::sendProjectPage);
+    addGetRoute(routing, "/simple/{name}/", simpleApi::sendProjectPage);
+    addGetRoute(routing, "/files/{name}/{file}", downloads::handleDownload);
+    addGetRoute(routing, "/evidence/*", attestationFiles::send);
+    addGetRoute(routing, "/logs/*", logFiles::send);
+    addGetRoute(routing, "/health", (_, response) -> sendHealthStatus(response));
+    statusPages.registerRoutes(routing);
+    api.registerRoutes(routing);
+    addGetRoute(
         routing,
         "/*",
-        (_, answer) ->
-            StatusPageHandler.notice(
-                answer, Status.NOT_FOUND_404, "Not found", "There is no such page."));
+        (_, response) ->
+            StatusPageHandler.sendNoticePage(
+                response, Status.NOT_FOUND_404, "Not found", "There is no such page."));
     routing.error(
         AsamanException.class,
-        (_, answer, e) ->
-            HttpResponseSender.refuse(
-                answer, Status.BAD_GATEWAY_502, ProblemFormatter.oneLine(e.problem())));
+        (_, response, e) ->
+            HttpResponseSender.sendError(
+                response, Status.BAD_GATEWAY_502, ProblemFormatter.oneLine(e.problem())));
     routing.error(
         RuntimeException.class,
-        (request, answer, e) -> {
-          log.failed(request.path().rawPath(), e);
-          HttpResponseSender.refuse(
-              answer,
-              e instanceof HttpException http ? http.status() : Status.INTERNAL_SERVER_ERROR_500,
+        (request, response, e) -> {
+          log.logError(request.path().rawPath(), e);
+          HttpResponseSender.sendError(
+              response,
+              e instanceof HttpException httpException
+                  ? httpException.status()
+                  : Status.INTERNAL_SERVER_ERROR_500,
               e instanceof HttpException
                   ? "this request is not understood"
                   : "something went wrong");
         });
-    this.server = start(place, routing);
+    this.server = start(listenOptions, routing);
     this.workers =
-        new VerificationWorkerPool(wheels, parts.verifier(), parts.store(), log, parts.jobs());
-    this.watcher =
-        Thread.ofPlatform().daemon().name("watcher").start(() -> watch(parts.store(), log));
+        new VerificationWorkerPool(
+            database,
+            dependencies.jobExecutor(),
+            dependencies.cache(),
+            log,
+            dependencies.workerCount());
+    this.releasePoller =
+        Thread.ofPlatform()
+            .daemon()
+            .name("watcher")
+            .start(() -> pollForNewReleases(dependencies.cache(), log));
   }
 
-  private static WebServer start(Place place, HttpRouting.Builder routing) {
+  private static WebServer start(ListenOptions listenOptions, HttpRouting.Builder routing) {
     WebServerConfig.Builder config =
         WebServer.builder()
-            .host(place.host())
-            .port(place.port())
+            .host(listenOptions.host())
+            .port(listenOptions.port())
             .shutdownHook(false)
-            .maxTcpConnections(connections())
-            .idleConnectionTimeout(IDLE)
-            .idleConnectionPeriod(IDLE.dividedBy(4))
-            .maxPayloadSize(LARGEST_REQUEST)
+            .maxTcpConnections(computeConnectionLimit())
+            .idleConnectionTimeout(IDLE_CONNECTION_TIMEOUT)
+            .idleConnectionPeriod(IDLE_CONNECTION_TIMEOUT.dividedBy(4))
+            .maxPayloadSize(MAX_REQUEST_BYTES)
             .routing(routing);
-    place
+    listenOptions
         .certificate()
         .ifPresent(certificate ->
             config.tls(
-                new TlsCertificateAndKeyFiles(certificate, place.key().orElse(certificate)).tls()));
+                new TlsCertificateAndKeyFiles(
+                        certificate, listenOptions.privateKey().orElse(certificate))
+                    .loadTlsConfig()));
     // Helidon does not say why it cannot listen, or that it cannot. The probe only binds: if it
     // listened, a client that waits for the port would connect to it and be dropped.
     try (Socket probe = new Socket()) {
       probe.setReuseAddress(true);
-      probe.bind(new InetSocketAddress(place.host(), place.port()));
+      probe.bind(new InetSocketAddress(listenOptions.host(), listenOptions.port()));
     } catch (IOException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "cannot listen on " + place.host() + ":" + place.port() + ": " + e.getMessage(),
+              "cannot listen on "
+                  + listenOptions.host()
+                  + ":"
+                  + listenOptions.port()
+                  + ": "
+                  + e.getMessage(),
               Hint.of("choose another --port or --host")),
           e);
     }
@@ -189,25 +224,25 @@ public final class PackageIndexServer implements AutoCloseable {
   }
 
   /// Leaves files for all else: without any, it would stop listening.
-  private static int connections() {
+  private static int computeConnectionLimit() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-        ? (int) Math.min(MOST_CONNECTIONS, system.getMaxFileDescriptorCount() / 4 * 3)
-        : MOST_CONNECTIONS;
+        ? (int) Math.min(MAX_CONNECTIONS, system.getMaxFileDescriptorCount() / 4 * 3)
+        : MAX_CONNECTIONS;
   }
 
-  private static boolean isLocal(String host) {
+  private static boolean isLoopbackHost(String host) {
     return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
   }
 
   /// A web page could call this machine by a name of its own, and read what only its user may.
-  private static void requireLocalName(
-      FilterChain chain, RoutingRequest request, RoutingResponse answer) {
+  private static void requireLoopbackHostHeader(
+      FilterChain chain, RoutingRequest request, RoutingResponse response) {
     String host = request.headers().first(HeaderNames.HOST).orElse("").replaceFirst(":\\d*$", "");
-    if (isLocal(host.replaceAll("[\\[\\]]", ""))) {
+    if (isLoopbackHost(host.replaceAll("[\\[\\]]", ""))) {
       chain.proceed();
     } else {
-      HttpResponseSender.refuse(
-          answer,
+      HttpResponseSender.sendError(
+          response,
           Status.MISDIRECTED_REQUEST_421,
           "this server is only for its own machine; others need --host");
     }
@@ -215,20 +250,21 @@ public final class PackageIndexServer implements AutoCloseable {
 
   /// Closes the connection where the client asks for it: Helidon 4.5.0 only says so. And after an
   /// answer to HEAD, for then it sends a body that nobody reads.
-  private static void end(FilterChain chain, RoutingRequest request, RoutingResponse answer) {
-    boolean head = request.prologue().method().equals(Method.HEAD);
-    if (head) {
-      answer.header(HeaderValues.CONNECTION_CLOSE);
+  private static void closeConnectionIfNeeded(
+      FilterChain chain, RoutingRequest request, RoutingResponse response) {
+    boolean isHeadRequest = request.prologue().method().equals(Method.HEAD);
+    if (isHeadRequest) {
+      response.header(HeaderValues.CONNECTION_CLOSE);
     }
     chain.proceed();
-    if (head || request.headers().containsToken(HeaderValues.CONNECTION_CLOSE)) {
-      answer.commit();
+    if (isHeadRequest || request.headers().containsToken(HeaderValues.CONNECTION_CLOSE)) {
+      response.commit();
       throw new CloseConnectionException("as the client asks");
     }
   }
 
-  static void get(HttpRules rules, String path, Handler handler) {
-    HttpRules _ = rules.route(READING, PathMatchers.create(path), handler);
+  static void addGetRoute(HttpRules rules, String path, Handler handler) {
+    HttpRules _ = rules.route(GET_OR_HEAD, PathMatchers.create(path), handler);
   }
 
   /// Whether it still listens.
@@ -241,34 +277,34 @@ public final class PackageIndexServer implements AutoCloseable {
     return server.port();
   }
 
-  private void health(ServerResponse answer) {
-    long waiting = wheels.waiting(); // fails where the database does
-    HttpResponseSender.send(answer, "text/plain", "ok, " + waiting + " in the queue\n");
+  private void sendHealthStatus(ServerResponse response) {
+    long pendingCount = database.countPending(); // fails where the database does
+    HttpResponseSender.sendText(response, "text/plain", "ok, " + pendingCount + " in the queue\n");
   }
 
   /// Queues the files that installers here could take, and gives their hashes.
-  public List<String> ask(DependencyToVerify listed, int priority) {
-    return catalogue.ask(listed, priority);
+  public List<String> enqueue(DependencyToVerify dependency, int priority) {
+    return catalog.enqueue(dependency, priority);
   }
 
   /// The same for the newest release that a requirement allows.
-  public List<String> ask(Requirement requirement, int priority) {
-    return catalogue.askForNewest(requirement.name(), requirement.specifier(), priority);
+  public List<String> enqueue(Requirement requirement, int priority) {
+    return catalog.enqueueNewestRelease(requirement.name(), requirement.specifier(), priority);
   }
 
   /// Looks for new releases of all that is known.
-  private void watch(DiskCacheStore store, ServerEventLogger log) {
+  private void pollForNewReleases(DiskCacheStore cache, ServerEventLogger log) {
     try {
       while (true) {
-        Thread.sleep(WATCH);
-        store.releaseUsedEntries();
-        store.enforceSizeLimitWhileInUse();
-        for (String name : wheels.projects("", Integer.MAX_VALUE)) {
+        Thread.sleep(RELEASE_POLL_INTERVAL);
+        cache.releaseUsedEntries();
+        cache.enforceSizeLimitWhileInUse();
+        for (String name : database.searchProjectNames("", Integer.MAX_VALUE)) {
           try {
-            Optional<ServerPackageCatalog.Offer> _ =
-                ProjectName.tryParse(name).flatMap(catalogue::of);
+            Optional<ServerPackageCatalog.ProjectListing> _ =
+                ProjectName.tryParse(name).flatMap(catalog::findProject);
           } catch (AsamanException e) {
-            log.failed(name, e);
+            log.logError(name, e);
           }
         }
       }
@@ -279,45 +315,47 @@ public final class PackageIndexServer implements AutoCloseable {
 
   @Override
   public void close() {
-    watcher.interrupt();
+    releasePoller.interrupt();
     WebServer _ = server.stop();
     workers.close();
   }
 
   /// Hands out what is in a folder.
   ///
-  /// @param place its path on this server
-  record Folder(Path root, String place) {
-    boolean has(String path) {
+  /// @param urlPrefix its path on this server
+  record StaticFileHandler(Path root, String urlPrefix) {
+    boolean exists(String path) {
       return Files.exists(root.resolve(path));
     }
 
-    void send(ServerRequest request, ServerResponse answer) throws IOException {
-      String wanted = request.path().path().replaceFirst("^/*" + place, "");
-      if (wanted.indexOf('\0') >= 0) {
-        HttpResponseSender.refuse(answer, Status.NOT_FOUND_404, "there is no such file");
+    void send(ServerRequest request, ServerResponse response) throws IOException {
+      String requestedPath = request.path().path().replaceFirst("^/*" + urlPrefix, "");
+      if (requestedPath.indexOf('\0') >= 0) {
+        HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
         return;
       }
-      Path file = root.resolve(wanted).normalize();
-      boolean folder = Files.isDirectory(file);
-      if (folder && !wanted.isEmpty() && !wanted.endsWith("/")) {
+      Path file = root.resolve(requestedPath).normalize();
+      boolean isDirectory = Files.isDirectory(file);
+      if (isDirectory && !requestedPath.isEmpty() && !requestedPath.endsWith("/")) {
         HttpResponseSender.redirect(
-            answer, Status.MOVED_PERMANENTLY_301, request.path().rawPath() + "/");
+            response, Status.MOVED_PERMANENTLY_301, request.path().rawPath() + "/");
         return;
       }
-      Path named = folder ? file.resolve("index.html") : file;
-      if (!named.startsWith(root.normalize()) || !Files.isRegularFile(named)) {
-        HttpResponseSender.refuse(answer, Status.NOT_FOUND_404, "there is no such file");
+      Path fileToSend = isDirectory ? file.resolve("index.html") : file;
+      if (!fileToSend.startsWith(root.normalize()) || !Files.isRegularFile(fileToSend)) {
+        HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
         return;
       }
-      String name = named.toString();
-      answer.header(
+      String name = fileToSend.toString();
+      response.header(
           HeaderNames.CONTENT_TYPE,
           name.endsWith(".html")
               ? "text/html; charset=utf-8"
-              : name.endsWith(".log") ? "text/plain; charset=utf-8" : HttpResponseSender.BYTES);
-      answer.header(HeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff");
-      HttpResponseSender.send(named, request, answer);
+              : name.endsWith(".log")
+                  ? "text/plain; charset=utf-8"
+                  : HttpResponseSender.OCTET_STREAM_TYPE);
+      response.header(HeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff");
+      HttpResponseSender.sendFile(fileToSend, request, response);
     }
   }
 }

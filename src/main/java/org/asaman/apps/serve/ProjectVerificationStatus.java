@@ -8,7 +8,7 @@ import org.asaman.proof.model.WheelMatchLevel;
 
 /// What is known of a project's releases, the newest first.
 public record ProjectVerificationStatus(String name, List<WheelVerificationRow> wheels) {
-  private static final String MATCHES = " matches its source";
+  private static final String MATCHES_SOURCE_SUFFIX = " matches its source";
 
   static ProjectVerificationStatus of(String name, List<WheelVerificationRow> wheels) {
     return new ProjectVerificationStatus(
@@ -22,20 +22,21 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
   }
 
   /// Whether all of its newest release matches.
-  public boolean isGood() {
-    return !wheels.isEmpty() && sentence().equals(wheels.getFirst().version() + MATCHES);
+  public boolean newestReleaseMatches() {
+    return !wheels.isEmpty()
+        && formatSummary().equals(wheels.getFirst().version() + MATCHES_SOURCE_SUFFIX);
   }
 
   /// How it stands, such as `2.4 differs; 2.3 matches its source`.
-  public String sentence() {
-    List<WheelVerificationRow> known =
+  public String formatSummary() {
+    List<WheelVerificationRow> wheelsWithResult =
         wheels.stream().filter(wheel -> wheel.result().isPresent()).toList();
-    if (known.isEmpty()) {
+    if (wheelsWithResult.isEmpty()) {
       return "not verified yet";
     }
     WheelVerificationRow newest =
-        known.stream()
-            .filter(wheel -> wheel.version().equals(known.getFirst().version()))
+        wheelsWithResult.stream()
+            .filter(wheel -> wheel.version().equals(wheelsWithResult.getFirst().version()))
             // A wheel for another system says nothing of this one.
             .max(
                 Comparator.comparing(
@@ -45,23 +46,24 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
             .orElseThrow();
     if (newest.result().equals(Optional.of(WheelMatchLevel.MATCH))) {
       return newest.version()
-          + known.stream()
+          + wheelsWithResult.stream()
               .filter(wheel -> wheel.version().equals(newest.version()))
-              .flatMap(wheel -> wheel.unverified().stream())
+              .flatMap(wheel -> wheel.failedRepositoryCheck().stream())
               .findFirst()
-              .map(outcome -> ": " + outcome.word())
-              .orElse(MATCHES);
+              .map(repositoryResult -> ": " + repositoryResult.label())
+              .orElse(MATCHES_SOURCE_SUFFIX);
     }
-    Optional<WheelVerificationRow> last =
-        known.stream()
+    Optional<WheelVerificationRow> lastMatchingWheel =
+        wheelsWithResult.stream()
             .filter(wheel ->
                 wheel.result().equals(Optional.of(WheelMatchLevel.MATCH))
-                    && wheel.unverified().isEmpty())
+                    && wheel.failedRepositoryCheck().isEmpty())
             .findFirst();
     return newest.version()
         + ": "
-        + newest.word()
-        + last.map(wheel -> "; " + wheel.version() + " is the last that matches its source")
+        + newest.statusLabel()
+        + lastMatchingWheel
+            .map(wheel -> "; " + wheel.version() + " is the last that matches its source")
             .orElse("");
   }
 }

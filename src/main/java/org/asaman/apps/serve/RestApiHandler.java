@@ -27,152 +27,165 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The same as the pages, for programs, as `/openapi.json` describes it. Who changes something
 /// needs a token.
-record RestApiHandler(WheelVerificationDatabase wheels, ServerPackageCatalog catalogue) {
-  private static final int MOST = 1000;
-  private static final int LARGEST = 10_000;
-  private static final int ASKED_BY_HAND = 20;
+record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog catalog) {
+  private static final int MAX_LIST_ITEMS = 1000;
+  private static final int MAX_BODY_BYTES = 10_000;
+  private static final int MANUAL_REQUEST_PRIORITY = 20;
 
-  void routes(HttpRules rules) {
-    PackageIndexServer.get(
+  void registerRoutes(HttpRules rules) {
+    PackageIndexServer.addGetRoute(
         rules,
         "/openapi.json",
-        (_, answer) -> send(answer, ClasspathResources.text("apps/serve/openapi.json")));
-    PackageIndexServer.get(rules, "/api/state", (_, answer) -> state(answer));
-    PackageIndexServer.get(
-        rules, "/api/queue", (_, answer) -> send(answer, json(wheels.queue(MOST))));
-    PackageIndexServer.get(rules, "/api/wheels", this::list);
-    PackageIndexServer.get(rules, "/api/wheels/{sha256}", this::report);
-    PackageIndexServer.get(rules, "/api/wheels/{sha256}/history", this::history);
-    PackageIndexServer.get(
+        (_, response) -> sendJson(response, ClasspathResources.text("apps/serve/openapi.json")));
+    PackageIndexServer.addGetRoute(rules, "/api/state", (_, response) -> sendServerState(response));
+    PackageIndexServer.addGetRoute(
+        rules,
+        "/api/queue",
+        (_, response) -> sendJson(response, toJson(database.findPending(MAX_LIST_ITEMS))));
+    PackageIndexServer.addGetRoute(rules, "/api/wheels", this::sendWheelList);
+    PackageIndexServer.addGetRoute(rules, "/api/wheels/{sha256}", this::sendReport);
+    PackageIndexServer.addGetRoute(rules, "/api/wheels/{sha256}/history", this::sendHistory);
+    PackageIndexServer.addGetRoute(
         rules,
         "/api/projects",
-        (request, answer) -> {
-          List<String> names = wheels.projects(request.query().first("q").orElse(""), MOST);
-          send(answer, JsonMapper.shared().writeValueAsString(names));
+        (request, response) -> {
+          List<String> names =
+              database.searchProjectNames(request.query().first("q").orElse(""), MAX_LIST_ITEMS);
+          sendJson(response, JsonMapper.shared().writeValueAsString(names));
         });
-    PackageIndexServer.get(rules, "/api/projects/{name}", this::project);
+    PackageIndexServer.addGetRoute(rules, "/api/projects/{name}", this::sendProjectWheels);
     rules
-        .post("/api/queue", allowed(this::add))
-        .post("/api/wheels/{sha256}/again", allowed(changing(wheels::again)))
-        .delete("/api/queue/{sha256}", allowed(changing(wheels::cancel)))
+        .post("/api/queue", requireToken(this::enqueueRelease))
+        .post(
+            "/api/wheels/{sha256}/again",
+            requireToken(createWheelUpdateHandler(database::requeueIfFinished)))
+        .delete("/api/queue/{sha256}", requireToken(createWheelUpdateHandler(database::cancel)))
         .any(
             "/api/*",
-            (_, answer) -> refuse(answer, Status.NOT_FOUND_404, "the API has no such route"));
+            (_, response) ->
+                sendError(response, Status.NOT_FOUND_404, "the API has no such route"));
   }
 
-  private void state(ServerResponse answer) {
-    ObjectNode state = JsonMapper.shared().createObjectNode().put("waiting", wheels.waiting());
+  private void sendServerState(ServerResponse response) {
+    ObjectNode state =
+        JsonMapper.shared().createObjectNode().put("waiting", database.countPending());
     ObjectNode results = state.putObject("results");
-    wheels.results().forEach((result, count) -> results.put(result.toString(), count));
+    database.countByResult().forEach((result, count) -> results.put(result.toString(), count));
     ArrayNode days = state.putArray("days");
-    wheels
-        .days(MOST)
+    database
+        .computeDailyTotals(MAX_LIST_ITEMS)
         .forEach(day ->
             days.addObject()
-                .put("day", day.day().toString())
-                .put("wheels", day.wheels())
-                .put("matching", day.matching()));
-    send(answer, state.toString());
+                .put("day", day.date().toString())
+                .put("wheels", day.wheelCount())
+                .put("matching", day.matchingCount()));
+    sendJson(response, state.toString());
   }
 
   /// The latest results, or only those of one kind.
-  private void list(ServerRequest request, ServerResponse answer) {
-    Optional<String> word = request.query().first("result").asOptional();
+  private void sendWheelList(ServerRequest request, ServerResponse response) {
+    Optional<String> resultParameter = request.query().first("result").asOptional();
     Optional<WheelMatchLevel> result =
         List.of(WheelMatchLevel.values()).stream()
-            .filter(one -> word.equals(Optional.of(one.toString())))
+            .filter(matchLevel -> resultParameter.equals(Optional.of(matchLevel.toString())))
             .findFirst();
-    if (result.isEmpty() && word.isPresent()) {
-      refuse(answer, Status.BAD_REQUEST_400, "'" + word.get() + "' is no result");
+    if (result.isEmpty() && resultParameter.isPresent()) {
+      sendError(response, Status.BAD_REQUEST_400, "'" + resultParameter.get() + "' is no result");
     } else {
-      send(
-          answer,
-          json(result.map(one -> wheels.with(one, MOST)).orElseGet(() -> wheels.latest(MOST))));
+      sendJson(
+          response,
+          toJson(
+              result
+                  .map(matchLevel -> database.findByResult(matchLevel, MAX_LIST_ITEMS))
+                  .orElseGet(() -> database.findRecentlyFinished(MAX_LIST_ITEMS))));
     }
   }
 
-  private void project(ServerRequest request, ServerResponse answer) {
-    List<WheelVerificationRow> known =
+  private void sendProjectWheels(ServerRequest request, ServerResponse response) {
+    List<WheelVerificationRow> projectWheels =
         ProjectName.tryParse(request.path().pathParameters().get("name"))
-            .map(name -> wheels.of(name.value()))
+            .map(name -> database.findByProject(name.value()))
             .orElse(List.of());
-    if (known.isEmpty()) {
-      refuse(answer, Status.NOT_FOUND_404, "no wheel of such a project is known");
+    if (projectWheels.isEmpty()) {
+      sendError(response, Status.NOT_FOUND_404, "no wheel of such a project is known");
     } else {
-      send(answer, json(known));
+      sendJson(response, toJson(projectWheels));
     }
   }
 
-  private void report(ServerRequest request, ServerResponse answer) {
-    Optional<String> report = wheels.report(request.path().pathParameters().get("sha256"));
+  private void sendReport(ServerRequest request, ServerResponse response) {
+    Optional<String> report =
+        database.findReportJson(request.path().pathParameters().get("sha256"));
     if (report.isPresent()) {
-      send(answer, report.get());
+      sendJson(response, report.get());
     } else {
-      refuse(answer, Status.NOT_FOUND_404, "there is no result for this wheel");
+      sendError(response, Status.NOT_FOUND_404, "there is no result for this wheel");
     }
   }
 
-  private void history(ServerRequest request, ServerResponse answer) {
-    ArrayNode all = JsonMapper.shared().createArrayNode();
-    for (VerificationHistoryStore.Entry entry :
-        wheels.history().of(request.path().pathParameters().get("sha256"))) {
-      all.addObject()
-          .put("rules", entry.rules())
+  private void sendHistory(ServerRequest request, ServerResponse response) {
+    ArrayNode jsonArray = JsonMapper.shared().createArrayNode();
+    for (VerificationHistoryStore.ArchivedResult entry :
+        database.historyStore().findBySha256(request.path().pathParameters().get("sha256"))) {
+      jsonArray
+          .addObject()
+          .put("rules", entry.rulesVersion())
           .put("result", entry.result().toString())
           .put("summary", entry.summary())
-          .put("changed", entry.changed().toString())
-          .set("report", JsonMapper.shared().readTree(entry.report()));
+          .put("changed", entry.changedAt().toString())
+          .set("report", JsonMapper.shared().readTree(entry.reportJson()));
     }
-    if (all.isEmpty()) {
-      refuse(answer, Status.NOT_FOUND_404, "there is no earlier result for this wheel");
+    if (jsonArray.isEmpty()) {
+      sendError(response, Status.NOT_FOUND_404, "there is no earlier result for this wheel");
     } else {
-      send(answer, all.toString());
+      sendJson(response, jsonArray.toString());
     }
   }
 
-  /// @param change takes the hash of a wheel, and says whether it found that wheel
-  private static Handler changing(Predicate<String> change) {
-    return (request, answer) -> {
-      if (change.test(request.path().pathParameters().get("sha256"))) {
-        answer.status(Status.NO_CONTENT_204).send();
+  /// @param updateWheel takes the hash of a wheel, and says whether it found that wheel
+  private static Handler createWheelUpdateHandler(Predicate<String> updateWheel) {
+    return (request, response) -> {
+      if (updateWheel.test(request.path().pathParameters().get("sha256"))) {
+        response.status(Status.NO_CONTENT_204).send();
       } else {
-        refuse(answer, Status.NOT_FOUND_404, "there is no such wheel in this state");
+        sendError(response, Status.NOT_FOUND_404, "there is no such wheel in this state");
       }
     };
   }
 
-  private void add(ServerRequest request, ServerResponse answer) throws IOException {
-    Optional<String> wanted = wanted(request);
-    if (wanted.isEmpty()) {
-      refuse(answer, Status.BAD_REQUEST_400, "write {\"release\": \"NAME==VERSION\"}");
+  private void enqueueRelease(ServerRequest request, ServerResponse response) throws IOException {
+    Optional<String> requestedRelease = readRequestedRelease(request);
+    if (requestedRelease.isEmpty()) {
+      sendError(response, Status.BAD_REQUEST_400, "write {\"release\": \"NAME==VERSION\"}");
       return;
     }
     try {
-      Release release = Release.parse(wanted.get());
-      List<String> hashes = catalogue.ask(DependencyToVerify.of(release), ASKED_BY_HAND);
+      Release release = Release.parse(requestedRelease.get());
+      List<String> hashes =
+          catalog.enqueue(DependencyToVerify.of(release), MANUAL_REQUEST_PRIORITY);
       if (!hashes.isEmpty()) {
-        hashes.forEach(wheels::resume);
-        answer.status(Status.ACCEPTED_202);
-        send(
-            answer,
+        hashes.forEach(database::requeueIfCancelled);
+        response.status(Status.ACCEPTED_202);
+        sendJson(
+            response,
             JsonMapper.shared().createObjectNode().put("sha256", hashes.getFirst()).toString());
         return;
       }
-      refuse(answer, Status.NOT_FOUND_404, "the index has no file of " + release);
+      sendError(response, Status.NOT_FOUND_404, "the index has no file of " + release);
     } catch (AsamanException e) {
       if (!(e.problem() instanceof Problem.NotFound)) {
         throw e;
       }
-      refuse(answer, Status.NOT_FOUND_404, ProblemFormatter.oneLine(e.problem()));
+      sendError(response, Status.NOT_FOUND_404, ProblemFormatter.oneLine(e.problem()));
     } catch (IllegalArgumentException e) {
-      refuse(answer, Status.NOT_FOUND_404, String.valueOf(e.getMessage()));
+      sendError(response, Status.NOT_FOUND_404, String.valueOf(e.getMessage()));
     }
   }
 
-  private static Optional<String> wanted(ServerRequest request) throws IOException {
+  private static Optional<String> readRequestedRelease(ServerRequest request) throws IOException {
     try {
       JsonNode body =
-          JsonMapper.shared().readTree(request.content().inputStream().readNBytes(LARGEST));
+          JsonMapper.shared().readTree(request.content().inputStream().readNBytes(MAX_BODY_BYTES));
       return body.path("release").stringValueOpt();
     } catch (JacksonException _) {
       return Optional.empty();
@@ -180,47 +193,50 @@ record RestApiHandler(WheelVerificationDatabase wheels, ServerPackageCatalog cat
   }
 
   /// Only for who has the token.
-  private Handler allowed(Handler handler) {
-    return (request, answer) -> {
-      String login = request.headers().first(HeaderNames.AUTHORIZATION).orElse("");
-      if (login.startsWith("Bearer ")
-          && wheels.knowsToken(Digest.ofUtf8(login.substring(7)).hash())) {
-        handler.handle(request, answer);
+  private Handler requireToken(Handler handler) {
+    return (request, response) -> {
+      String authorization = request.headers().first(HeaderNames.AUTHORIZATION).orElse("");
+      if (authorization.startsWith("Bearer ")
+          && database.hasTokenHash(Digest.ofUtf8(authorization.substring(7)).hash())) {
+        handler.handle(request, response);
       } else {
-        answer.header(HeaderNames.WWW_AUTHENTICATE, "Bearer");
-        refuse(
-            answer,
+        response.header(HeaderNames.WWW_AUTHENTICATE, "Bearer");
+        sendError(
+            response,
             Status.UNAUTHORIZED_401,
             "this needs the token that asaman serve --new-token prints");
       }
     };
   }
 
-  private static void refuse(ServerResponse answer, Status status, String why) {
-    answer.status(status);
-    send(answer, JsonMapper.shared().createObjectNode().put("error", why).toString());
+  private static void sendError(ServerResponse response, Status status, String message) {
+    response.status(status);
+    sendJson(response, JsonMapper.shared().createObjectNode().put("error", message).toString());
   }
 
-  private static void send(ServerResponse answer, String json) {
-    answer.header(HeaderNames.CONTENT_TYPE, "application/json");
-    answer.header(HeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff");
-    answer.send(json);
+  private static void sendJson(ServerResponse response, String json) {
+    response.header(HeaderNames.CONTENT_TYPE, "application/json");
+    response.header(HeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff");
+    response.send(json);
   }
 
-  private static String json(List<WheelVerificationRow> wheels) {
-    ArrayNode all = JsonMapper.shared().createArrayNode();
+  private static String toJson(List<WheelVerificationRow> wheels) {
+    ArrayNode jsonArray = JsonMapper.shared().createArrayNode();
     for (WheelVerificationRow wheel : wheels) {
-      ObjectNode one = all.addObject();
-      one.put("sha256", wheel.sha256());
-      one.put("project", wheel.project());
-      one.put("version", wheel.version());
-      one.put("filename", wheel.filename());
-      one.put("state", wheel.state().toString());
-      wheel.result().ifPresent(result -> one.put("result", result.toString()));
-      one.put("summary", wheel.summary());
-      wheel.repository().ifPresent(outcome -> one.put("repository", outcome.status().toString()));
-      one.put("changed", wheel.changed().toString());
+      ObjectNode wheelJson = jsonArray.addObject();
+      wheelJson.put("sha256", wheel.sha256());
+      wheelJson.put("project", wheel.project());
+      wheelJson.put("version", wheel.version());
+      wheelJson.put("filename", wheel.filename());
+      wheelJson.put("state", wheel.state().toString());
+      wheel.result().ifPresent(result -> wheelJson.put("result", result.toString()));
+      wheelJson.put("summary", wheel.summary());
+      wheel
+          .repositoryResult()
+          .ifPresent(repositoryResult ->
+              wheelJson.put("repository", repositoryResult.status().toString()));
+      wheelJson.put("changed", wheel.changedAt().toString());
     }
-    return all.toString();
+    return jsonArray.toString();
   }
 }

@@ -6,9 +6,9 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Where a client reaches this server, also through a proxy. Others may have made it up, so it is
 /// only shown to this client.
-record ServerBaseUrl(String address) {
+record ServerBaseUrl(String url) {
   static ServerBaseUrl of(ServerRequest request) {
-    boolean secure =
+    boolean isHttps =
         request.isSecure()
             || request
                 .headers()
@@ -22,16 +22,16 @@ record ServerBaseUrl(String address) {
             .or(() -> request.headers().first(HeaderNames.HOST))
             .orElse("");
     return new ServerBaseUrl(
-        (secure ? "https://" : "http://") + host.replaceAll("[^A-Za-z0-9.:\\[\\]-]", ""));
+        (isHttps ? "https://" : "http://") + host.replaceAll("[^A-Za-z0-9.:\\[\\]-]", ""));
   }
 
   /// What installers are given.
-  String index() {
-    return address + "/simple/";
+  String simpleIndexUrl() {
+    return url + "/simple/";
   }
 
   /// Where more is said of a project, to follow a reason.
-  String more(ProjectName project) {
-    return " (" + address + "/project/" + project + ")";
+  String formatProjectLinkSuffix(ProjectName project) {
+    return " (" + url + "/project/" + project + ")";
   }
 }

@@ -15,55 +15,56 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What happens, as a line of JSON each, and how often.
 ///
-/// @param answers how many requests were answered, by status
-record ServerEventLogger(Consumer<String> lines, Map<Integer, AtomicLong> answers) {
+/// @param responseCountsByStatus how many requests were answered, by status
+record ServerEventLogger(
+    Consumer<String> logSink, Map<Integer, AtomicLong> responseCountsByStatus) {
 
-  ServerEventLogger(Consumer<String> lines) {
-    this(lines, new ConcurrentSkipListMap<>());
+  ServerEventLogger(Consumer<String> logSink) {
+    this(logSink, new ConcurrentSkipListMap<>());
   }
 
-  private static ObjectNode line(String event) {
+  private static ObjectNode createEvent(String eventName) {
     return JsonMapper.shared()
         .createObjectNode()
         .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
-        .put("event", event);
+        .put("event", eventName);
   }
 
   /// Passes on a request, and writes down what came of it.
-  void request(FilterChain chain, RoutingRequest request, RoutingResponse answer) {
-    long begun = System.nanoTime();
+  void request(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+    long startNanos = System.nanoTime();
     try {
       chain.proceed();
     } finally {
-      int status = answer.status().code();
-      answers.computeIfAbsent(status, _ -> new AtomicLong()).incrementAndGet();
-      lines.accept(
-          line("request")
+      int status = response.status().code();
+      responseCountsByStatus.computeIfAbsent(status, _ -> new AtomicLong()).incrementAndGet();
+      logSink.accept(
+          createEvent("request")
               .put("client", request.remotePeer().host())
               .put("method", request.prologue().method().text())
               .put("path", request.path().rawPath())
               .put("agent", request.headers().first(HeaderNames.USER_AGENT).orElse(""))
               .put("status", status)
-              .put("milliseconds", (System.nanoTime() - begun) / 1_000_000)
+              .put("milliseconds", (System.nanoTime() - startNanos) / 1_000_000)
               .toString());
     }
   }
 
   /// Somebody took a file that is not proven.
-  void served(String filename, String why) {
-    lines.accept(line("unproven").put("file", filename).put("why", why).toString());
+  void logUnverifiedDownload(String filename, String reason) {
+    logSink.accept(createEvent("unproven").put("file", filename).put("why", reason).toString());
   }
 
   void result(WheelVerificationRow wheel, String result, String summary) {
-    lines.accept(
-        line("result")
+    logSink.accept(
+        createEvent("result")
             .put("file", wheel.filename())
             .put("result", result)
             .put("summary", summary)
             .toString());
   }
 
-  void failed(String what, Throwable e) {
-    lines.accept(line("error").put("what", what).put("error", e.toString()).toString());
+  void logError(String context, Throwable e) {
+    logSink.accept(createEvent("error").put("what", context).put("error", e.toString()).toString());
   }
 }

@@ -7,53 +7,53 @@ import org.asaman.proof.model.WheelMatchLevel;
 
 /// What the first page shows.
 ///
-/// @param address that installers are given
+/// @param indexUrl that installers are given
 public record ServerHomePageModel(
-    String address,
-    Map<WheelMatchLevel, Long> results,
-    long waiting,
-    List<Day> days,
-    List<WheelVerificationRow> alarms,
-    List<WheelVerificationRow> latest,
+    String indexUrl,
+    Map<WheelMatchLevel, Long> resultCounts,
+    long pendingCount,
+    List<DailyTotal> dailyTotals,
+    List<WheelVerificationRow> flaggedWheels,
+    List<WheelVerificationRow> recentWheels,
     UnverifiedWheelServingPolicy policy) {
-  private static final int WIDTH = 600;
-  private static final int HEIGHT = 80;
+  private static final int CHART_WIDTH = 600;
+  private static final int CHART_HEIGHT = 80;
 
   /// How many wheels were done at the end of a day.
-  public record Day(LocalDate day, long wheels, long matching) {}
+  public record DailyTotal(LocalDate date, long wheelCount, long matchingCount) {}
 
   /// The share that matches, day by day, as points of a line.
-  public String trend() {
+  public String formatTrendPoints() {
     StringBuilder points = new StringBuilder();
-    for (int i = 0; i < days.size(); i++) {
-      Day day = days.get(i);
-      long x = days.size() < 2 ? 0 : (long) WIDTH * i / (days.size() - 1);
-      long y = HEIGHT - HEIGHT * day.matching() / Math.max(1, day.wheels());
+    for (int i = 0; i < dailyTotals.size(); i++) {
+      DailyTotal day = dailyTotals.get(i);
+      long x = dailyTotals.size() < 2 ? 0 : (long) CHART_WIDTH * i / (dailyTotals.size() - 1);
+      long y = CHART_HEIGHT - CHART_HEIGHT * day.matchingCount() / Math.max(1, day.wheelCount());
       points.append(x).append(',').append(y).append(' ');
     }
     return points.toString().strip();
   }
 
   /// The same for those who do not see it.
-  public String trendInWords() {
-    return share(days.getFirst())
+  public String formatTrendAltText() {
+    return formatMatchPercentage(dailyTotals.getFirst())
         + " on "
-        + days.getFirst().day()
+        + dailyTotals.getFirst().date()
         + ", "
-        + share(days.getLast())
+        + formatMatchPercentage(dailyTotals.getLast())
         + " on "
-        + days.getLast().day();
+        + dailyTotals.getLast().date();
   }
 
-  private static String share(Day day) {
-    return 100 * day.matching() / Math.max(1, day.wheels()) + " %";
+  private static String formatMatchPercentage(DailyTotal day) {
+    return 100 * day.matchingCount() / Math.max(1, day.wheelCount()) + " %";
   }
 
-  public long matching() {
-    return results.getOrDefault(WheelMatchLevel.MATCH, 0L);
+  public long matchingCount() {
+    return resultCounts.getOrDefault(WheelMatchLevel.MATCH, 0L);
   }
 
-  public long done() {
-    return results.values().stream().mapToLong(Long::longValue).sum();
+  public long completedCount() {
+    return resultCounts.values().stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -12,20 +12,20 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// The work that a server hands to the verifier and the build engine.
 public interface ServerJobExecutor {
   /// What installers on this system install for.
-  Version python();
+  Version pythonVersion();
 
   /// The wheels that an installer on this system could take, or the source distribution.
-  List<DistributionFile> choose(DependencyToVerify dependency);
+  List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency);
 
   WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException;
 
   /// Builds the wheel of a source distribution.
   ///
-  /// @param folder where the wheel goes
-  Path build(WheelVerificationRow source, Path folder) throws InterruptedException;
+  /// @param outputDirectory where the wheel goes
+  Path build(WheelVerificationRow sdist, Path outputDirectory) throws InterruptedException;
 
   /// Compares a source distribution with its repository, if the policy asks for that.
-  default Optional<GitRepositoryCheckResult> compare(WheelVerificationRow source)
+  default Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdist)
       throws InterruptedException {
     return Optional.empty();
   }

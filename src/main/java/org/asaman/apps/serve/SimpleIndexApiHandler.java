@@ -13,79 +13,92 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// The simple repository API, as pip, uv and poetry know it.
 record SimpleIndexApiHandler(
-    ServerPackageCatalog catalogue,
+    ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
-    WheelVerificationDatabase wheels) {
-  private static final int MOST_PROJECTS = 100_000;
+    WheelVerificationDatabase database) {
+  private static final int MAX_LISTED_PROJECTS = 100_000;
 
   /// Clients may call this server by any name.
-  private static final int MOST_FORMS = 8;
+  private static final int MAX_CACHED_PAGES_PER_PROJECT = 8;
 
   /// The projects that are known here: the index behind may have more.
-  void projects(ServerRequest request, ServerResponse answer) {
-    String type = type(request);
+  void sendProjectList(ServerRequest request, ServerResponse response) {
+    String contentType = negotiateContentType(request);
     send(
-        SimpleIndexResponseBody.ofAll(wheels.projects("", MOST_PROJECTS), type),
-        type,
+        SimpleIndexResponseBody.renderProjectList(
+            database.searchProjectNames("", MAX_LISTED_PROJECTS), contentType),
+        contentType,
         request,
-        answer);
+        response);
   }
 
-  void project(ServerRequest request, ServerResponse answer) {
-    String text = request.path().pathParameters().get("name");
-    Optional<ProjectName> name = ProjectName.tryParse(text);
+  void sendProjectPage(ServerRequest request, ServerResponse response) {
+    String requestedName = request.path().pathParameters().get("name");
+    Optional<ProjectName> name = ProjectName.tryParse(requestedName);
     if (name.isPresent()
-        && !(text.equals(name.get().value()) && request.path().rawPath().endsWith("/"))) {
+        && !(requestedName.equals(name.get().value()) && request.path().rawPath().endsWith("/"))) {
       HttpResponseSender.redirect(
-          answer, Status.MOVED_PERMANENTLY_301, "/simple/" + name.get() + "/");
+          response, Status.MOVED_PERMANENTLY_301, "/simple/" + name.get() + "/");
       return;
     }
-    Optional<ServerPackageCatalog.Offer> offer = name.flatMap(catalogue::of);
-    if (offer.isEmpty()) {
-      HttpResponseSender.refuse(answer, Status.NOT_FOUND_404, "the index has no such project");
+    Optional<ServerPackageCatalog.ProjectListing> listing = name.flatMap(catalog::findProject);
+    if (listing.isEmpty()) {
+      HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "the index has no such project");
       return;
     }
-    String type = type(request);
-    ServerBaseUrl site = ServerBaseUrl.of(request);
-    Map<String, SimpleIndexResponseBody> pages = offer.get().pages();
-    String form = policy == UnverifiedWheelServingPolicy.AVOID ? type + site.address() : type;
-    Function<String, SimpleIndexResponseBody> make =
+    String contentType = negotiateContentType(request);
+    ServerBaseUrl baseUrl = ServerBaseUrl.of(request);
+    Map<String, SimpleIndexResponseBody> responseCache = listing.get().responseCache();
+    String cacheKey =
+        policy == UnverifiedWheelServingPolicy.AVOID ? contentType + baseUrl.url() : contentType;
+    Function<String, SimpleIndexResponseBody> renderer =
         _ ->
             policy == UnverifiedWheelServingPolicy.AVOID
-                ? page(offer.get(), type, site)
-                : SimpleIndexResponseBody.of(offer.get().project(), Map.of(), type);
-    boolean kept = pages.size() < MOST_FORMS || pages.containsKey(form);
-    send(kept ? pages.computeIfAbsent(form, make) : make.apply(form), type, request, answer);
+                ? renderWithUnverifiedYanked(listing.get(), contentType, baseUrl)
+                : SimpleIndexResponseBody.renderProjectPage(
+                    listing.get().project(), Map.of(), contentType);
+    boolean isCacheable =
+        responseCache.size() < MAX_CACHED_PAGES_PER_PROJECT || responseCache.containsKey(cacheKey);
+    send(
+        isCacheable ? responseCache.computeIfAbsent(cacheKey, renderer) : renderer.apply(cacheKey),
+        contentType,
+        request,
+        response);
   }
 
   /// A page on which files are yanked that are not proven.
-  private static SimpleIndexResponseBody page(
-      ServerPackageCatalog.Offer offer, String type, ServerBaseUrl site) {
-    Map<DistributionFile, String> yanked = new HashMap<>();
-    String more = site.more(offer.project().name());
-    offer.objections().forEach((file, why) -> yanked.put(file, why + more));
-    return SimpleIndexResponseBody.of(offer.project(), yanked, type);
+  private static SimpleIndexResponseBody renderWithUnverifiedYanked(
+      ServerPackageCatalog.ProjectListing listing, String contentType, ServerBaseUrl baseUrl) {
+    Map<DistributionFile, String> yankReasons = new HashMap<>();
+    String projectLinkSuffix = baseUrl.formatProjectLinkSuffix(listing.project().name());
+    listing
+        .unverifiedReasons()
+        .forEach((file, reason) -> yankReasons.put(file, reason + projectLinkSuffix));
+    return SimpleIndexResponseBody.renderProjectPage(listing.project(), yankReasons, contentType);
   }
 
-  private static String type(ServerRequest request) {
-    return SimpleIndexResponseBody.type(
+  private static String negotiateContentType(ServerRequest request) {
+    return SimpleIndexResponseBody.negotiateContentType(
         request.headers().contains(HeaderNames.ACCEPT)
             ? String.join(",", request.headers().get(HeaderNames.ACCEPT).allValues())
             : "");
   }
 
   private static void send(
-      SimpleIndexResponseBody page, String type, ServerRequest request, ServerResponse answer) {
-    answer.header(HeaderNames.VARY, "Accept, Accept-Encoding");
-    if (HttpResponseSender.isKnown(request, answer, page.tag())) {
+      SimpleIndexResponseBody page,
+      String contentType,
+      ServerRequest request,
+      ServerResponse response) {
+    response.header(HeaderNames.VARY, "Accept, Accept-Encoding");
+    if (HttpResponseSender.sendNotModifiedIfCached(request, response, page.etag())) {
       return;
     }
-    answer.header(HeaderNames.CONTENT_TYPE, type);
+    response.header(HeaderNames.CONTENT_TYPE, contentType);
     if (request.headers().first(HeaderNames.ACCEPT_ENCODING).orElse("").contains("gzip")) {
-      answer.header(HeaderNames.CONTENT_ENCODING, "gzip");
-      answer.send(page.packed());
+      response.header(HeaderNames.CONTENT_ENCODING, "gzip");
+      response.send(page.gzippedBody());
     } else {
-      answer.send(page.plain());
+      response.send(page.decompress());
     }
   }
 }

@@ -27,81 +27,86 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// A page of the simple repository API, in one of its two forms.
 ///
-/// @param packed what nearly everybody takes, as gzip has it
-/// @param tag tells whether a client has it already
+/// @param gzippedBody what nearly everybody takes, as gzip has it
+/// @param etag tells whether a client has it already
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record SimpleIndexResponseBody(byte[] packed, String tag) {
-  static final String JSON = "application/vnd.pypi.simple.v1+json";
-  static final String HTML = "application/vnd.pypi.simple.v1+html";
-  static final String OLD_HTML = "text/html; charset=utf-8";
+record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
+  static final String JSON_CONTENT_TYPE = "application/vnd.pypi.simple.v1+json";
+  static final String HTML_CONTENT_TYPE = "application/vnd.pypi.simple.v1+html";
+  static final String LEGACY_HTML_CONTENT_TYPE = "text/html; charset=utf-8";
 
-  private static final String VERSION = "1.4";
+  private static final String API_VERSION = "1.4";
 
   private static SimpleIndexResponseBody ofText(String text) {
-    byte[] plain = text.getBytes(StandardCharsets.UTF_8);
+    byte[] uncompressedBody = text.getBytes(StandardCharsets.UTF_8);
     return new SimpleIndexResponseBody(
-        packed(plain), "\"" + Digest.of(plain).hash().substring(0, 32) + "\"");
+        compress(uncompressedBody),
+        "\"" + Digest.of(uncompressedBody).hash().substring(0, 32) + "\"");
   }
 
-  /// @param yanked why files shall be left alone
-  static SimpleIndexResponseBody of(
-      IndexProjectPage project, Map<DistributionFile, String> yanked, String type) {
-    return ofText(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
+  /// @param yankReasons why files shall be left alone
+  static SimpleIndexResponseBody renderProjectPage(
+      IndexProjectPage project, Map<DistributionFile, String> yankReasons, String contentType) {
+    return ofText(
+        contentType.equals(JSON_CONTENT_TYPE)
+            ? renderJson(project, yankReasons)
+            : renderHtml(project, yankReasons));
   }
 
   /// The page that lists projects.
-  static SimpleIndexResponseBody ofAll(List<String> projects, String type) {
-    if (type.equals(JSON)) {
-      ObjectNode page = page();
-      ArrayNode all = page.putArray("projects");
-      projects.forEach(name -> all.addObject().put("name", name));
+  static SimpleIndexResponseBody renderProjectList(List<String> projects, String contentType) {
+    if (contentType.equals(JSON_CONTENT_TYPE)) {
+      ObjectNode page = createJsonPage();
+      ArrayNode projectsJson = page.putArray("projects");
+      projects.forEach(name -> projectsJson.addObject().put("name", name));
       return ofText(page.toString());
     }
     return ofText(
-        html(
+        renderHtml(
             "Projects",
             "",
             projects.stream().map(name -> "<a href=\"%1$s/\">%1$s</a><br>\n".formatted(name))));
   }
 
-  byte[] plain() {
-    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
+  byte[] decompress() {
+    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(gzippedBody))) {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static byte[] packed(byte[] plain) {
+  private static byte[] compress(byte[] uncompressedBody) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
-      gzip.write(plain);
+      gzip.write(uncompressedBody);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return out.toByteArray();
   }
 
-  private static Optional<String> yanked(
-      DistributionFile file, Map<DistributionFile, String> yanked) {
-    return file.yanked().or(() -> Optional.ofNullable(yanked.get(file)));
+  private static Optional<String> findYankReason(
+      DistributionFile file, Map<DistributionFile, String> yankReasons) {
+    return file.yanked().or(() -> Optional.ofNullable(yankReasons.get(file)));
   }
 
-  private static ObjectNode page() {
+  private static ObjectNode createJsonPage() {
     ObjectNode page = JsonMapper.shared().createObjectNode();
-    page.putObject("meta").put("api-version", VERSION);
+    page.putObject("meta").put("api-version", API_VERSION);
     return page;
   }
 
-  private static String json(IndexProjectPage project, Map<DistributionFile, String> yanked) {
-    ObjectNode page = page();
+  private static String renderJson(
+      IndexProjectPage project, Map<DistributionFile, String> yankReasons) {
+    ObjectNode page = createJsonPage();
     page.put("name", project.name().value());
     project
         .status()
         .ifPresent(status -> {
-          ObjectNode told = page.putObject("project-status").put("status", status.marker());
+          ObjectNode statusJson = page.putObject("project-status").put("status", status.marker());
           if (!status.reason().isEmpty()) {
-            told.put("reason", status.reason());
+            statusJson.put("reason", status.reason());
           }
         });
     ArrayNode versions = page.putArray("versions");
@@ -114,93 +119,96 @@ record SimpleIndexResponseBody(byte[] packed, String tag) {
     ArrayNode files = page.putArray("files");
     for (DistributionFile file : project.files()) {
       ObjectNode entry = files.addObject().put("filename", file.filename());
-      entry.put("url", url(project.name(), file));
+      entry.put("url", buildDownloadUrl(project.name(), file));
       ObjectNode hashes = entry.putObject("hashes");
       file.hashes().forEach(hash -> hashes.put(hash.algorithm(), hash.hex()));
       file.size().ifPresent(size -> entry.put("size", size));
       file.uploadTime().ifPresent(time -> entry.put("upload-time", time.toString()));
-      file.requiresPython().ifPresent(pythons -> entry.put("requires-python", pythons));
+      file.requiresPython()
+          .ifPresent(requiresPython -> entry.put("requires-python", requiresPython));
       file.metadataHash()
           .ifPresent(hash -> entry.putObject("core-metadata").put(hash.algorithm(), hash.hex()));
       file.provenance()
           .flatMap(PackageIndexClient::publicUrl)
           .ifPresent(url -> entry.put("provenance", url.toString()));
-      Optional<String> why = yanked(file, yanked);
-      if (why.filter(text -> !text.isEmpty()).isPresent()) {
-        entry.put("yanked", why.get());
+      Optional<String> yankReason = findYankReason(file, yankReasons);
+      if (yankReason.filter(text -> !text.isEmpty()).isPresent()) {
+        entry.put("yanked", yankReason.get());
       } else {
-        entry.put("yanked", why.isPresent());
+        entry.put("yanked", yankReason.isPresent());
       }
     }
     return page.toString();
   }
 
-  private static String html(IndexProjectPage project, Map<DistributionFile, String> yanked) {
+  private static String renderHtml(
+      IndexProjectPage project, Map<DistributionFile, String> yankReasons) {
     String status =
         project
             .status()
-            .map(told ->
-                meta("project-status", told.marker())
-                    + meta("project-status-reason", told.reason()))
+            .map(projectStatus ->
+                renderMetaTag("project-status", projectStatus.marker())
+                    + renderMetaTag("project-status-reason", projectStatus.reason()))
             .orElse("");
-    return html(
+    return renderHtml(
         project.name().value(),
         status,
-        project.files().stream().map(file -> link(project, file, yanked)));
+        project.files().stream().map(file -> renderFileLink(project, file, yankReasons)));
   }
 
-  private static String html(String title, String meta, Stream<String> links) {
+  private static String renderHtml(String title, String metaTags, Stream<String> links) {
     StringBuilder page = new StringBuilder("<!doctype html>\n<html>\n<head>");
-    page.append(meta("repository-version", VERSION)).append(meta);
-    page.append("<title>").append(escaped(title)).append("</title></head>\n<body>\n");
+    page.append(renderMetaTag("repository-version", API_VERSION)).append(metaTags);
+    page.append("<title>").append(escapeHtml(title)).append("</title></head>\n<body>\n");
     links.forEach(page::append);
     return page.append("</body>\n</html>\n").toString();
   }
 
-  private static String meta(String name, String content) {
+  private static String renderMetaTag(String name, String content) {
     return content.isEmpty()
         ? ""
-        : "<meta name=\"pypi:" + name + "\" content=\"" + escaped(content) + "\">";
+        : "<meta name=\"pypi:" + name + "\" content=\"" + escapeHtml(content) + "\">";
   }
 
-  private static String link(
-      IndexProjectPage project, DistributionFile file, Map<DistributionFile, String> yanked) {
-    String url = url(project.name(), file);
-    String hash =
+  private static String renderFileLink(
+      IndexProjectPage project, DistributionFile file, Map<DistributionFile, String> yankReasons) {
+    String url = buildDownloadUrl(project.name(), file);
+    String hashFragment =
         file.hashes().stream()
-            .max(Comparator.comparing(one -> one.algorithm().equals("sha256")))
-            .map(one -> "#" + one.algorithm() + "=" + one.hex())
+            .max(Comparator.comparing(fileHash -> fileHash.algorithm().equals("sha256")))
+            .map(fileHash -> "#" + fileHash.algorithm() + "=" + fileHash.hex())
             .orElse("");
     return "<a href=\""
         + url
-        + hash
+        + hashFragment
         + "\""
-        + attribute("data-requires-python", file.requiresPython())
-        + attribute("data-yanked", yanked(file, yanked))
-        + attribute("data-core-metadata", file.metadataHash().map(SimpleIndexResponseBody::pair))
-        + attribute(
+        + renderAttribute("data-requires-python", file.requiresPython())
+        + renderAttribute("data-yanked", findYankReason(file, yankReasons))
+        + renderAttribute(
+            "data-core-metadata", file.metadataHash().map(SimpleIndexResponseBody::formatHash))
+        + renderAttribute(
             "data-provenance",
             file.provenance().flatMap(PackageIndexClient::publicUrl).map(URI::toString))
         + ">"
-        + escaped(file.filename())
+        + escapeHtml(file.filename())
         + "</a><br>\n";
   }
 
-  private static String pair(Hash hash) {
+  private static String formatHash(Hash hash) {
     return hash.algorithm() + "=" + hash.hex();
   }
 
-  private static String attribute(String name, Optional<String> value) {
-    return value.map(text -> " " + name + "=\"" + escaped(text) + "\"").orElse("");
+  private static String renderAttribute(String name, Optional<String> value) {
+    return value.map(text -> " " + name + "=\"" + escapeHtml(text) + "\"").orElse("");
   }
 
-  private static String url(ProjectName project, DistributionFile file) {
+  private static String buildDownloadUrl(ProjectName project, DistributionFile file) {
     String name = URLEncoder.encode(file.filename(), StandardCharsets.UTF_8).replace("+", "%20");
     return "../../files/" + project.value() + "/" + name;
   }
 
   /// A text as HTML and XML have it, also within quotes.
-  static String escaped(String text) {
+  static String escapeHtml(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
@@ -208,21 +216,24 @@ record SimpleIndexResponseBody(byte[] packed, String tag) {
   }
 
   /// The form that a client wants most; without a word of the new ones the old one.
-  static String type(String accept) {
-    return Stream.of(accept.split(","))
-        .map(wanted -> wanted.strip().split(";", 2))
-        .filter(wanted -> List.of(JSON, HTML, "text/html").contains(wanted[0].strip()))
-        .max(Comparator.comparingDouble(SimpleIndexResponseBody::weight))
-        .map(wanted -> wanted[0].strip())
-        .filter(type -> !type.equals("text/html"))
-        .orElse(OLD_HTML);
+  static String negotiateContentType(String acceptHeader) {
+    return Stream.of(acceptHeader.split(","))
+        .map(mediaRange -> mediaRange.strip().split(";", 2))
+        .filter(mediaRange ->
+            List.of(JSON_CONTENT_TYPE, HTML_CONTENT_TYPE, "text/html")
+                .contains(mediaRange[0].strip()))
+        .max(Comparator.comparingDouble(SimpleIndexResponseBody::parseQualityValue))
+        .map(mediaRange -> mediaRange[0].strip())
+        .filter(contentType -> !contentType.equals("text/html"))
+        .orElse(LEGACY_HTML_CONTENT_TYPE);
   }
 
-  private static double weight(String[] wanted) {
+  private static double parseQualityValue(String[] mediaRange) {
     try {
-      return wanted.length == 1
+      return mediaRange.length == 1
           ? 1
-          : Double.parseDouble(wanted[1].replaceFirst(".*q=", "").replaceFirst(";.*", "").strip());
+          : Double.parseDouble(
+              mediaRange[1].replaceFirst(".*q=", "").replaceFirst(";.*", "").strip());
     } catch (NumberFormatException _) {
       return 0;
     }

@@ -8,25 +8,26 @@ import org.jdbi.v3.core.mapper.RowMapper;
 
 /// Runs SQL statements, and binds their values by name.
 record SqlStatementRunner(Jdbi jdbi) {
-  <T> List<T> list(String sql, Map<String, ?> values, RowMapper<T> mapper) {
-    return jdbi.withHandle(handle -> handle.createQuery(sql).bindMap(values).map(mapper).list());
+  <T> List<T> queryList(String sql, Map<String, ?> parameters, RowMapper<T> mapper) {
+    return jdbi.withHandle(
+        handle -> handle.createQuery(sql).bindMap(parameters).map(mapper).list());
   }
 
-  <T> Optional<T> first(String sql, Map<String, ?> values, RowMapper<T> mapper) {
-    return list(sql, values, mapper).stream().findFirst();
+  <T> Optional<T> queryFirst(String sql, Map<String, ?> parameters, RowMapper<T> mapper) {
+    return queryList(sql, parameters, mapper).stream().findFirst();
   }
 
-  long count(String sql, Map<String, ?> values) {
-    return list(sql, values, (row, _) -> row.getLong(1)).getFirst();
+  long queryCount(String sql, Map<String, ?> parameters) {
+    return queryList(sql, parameters, (row, _) -> row.getLong(1)).getFirst();
   }
 
   /// Returns how many rows it changed.
-  int update(String sql, Map<String, ?> values) {
-    return jdbi.withHandle(handle -> handle.createUpdate(sql).bindMap(values).execute());
+  int update(String sql, Map<String, ?> parameters) {
+    return jdbi.withHandle(handle -> handle.createUpdate(sql).bindMap(parameters).execute());
   }
 
   /// Jdbi gives the statements of this thread the handle of the transaction.
-  void transaction(Runnable statements) {
+  void runInTransaction(Runnable statements) {
     jdbi.useTransaction(_ -> statements.run());
   }
 }

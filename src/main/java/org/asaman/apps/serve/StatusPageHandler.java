@@ -32,181 +32,205 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What people look at: the state of wheels and projects.
 ///
-/// @param program its name and version, for reports
+/// @param programNameAndVersion its name and version, for reports
 record StatusPageHandler(
-    WheelVerificationDatabase wheels,
-    UnverifiedDistributionFinder unproven,
+    WheelVerificationDatabase database,
+    UnverifiedDistributionFinder unverifiedFinder,
     UnverifiedWheelServingPolicy policy,
-    String program,
-    PackageIndexServer.Folder evidence,
-    PackageIndexServer.Folder logs,
+    String programNameAndVersion,
+    PackageIndexServer.StaticFileHandler attestationFiles,
+    PackageIndexServer.StaticFileHandler logFiles,
     ServerEventLogger log) {
-  private static final int MOST = 200;
-  private static final int LATEST = 20;
-  private static final int DAYS = 60;
-  private static final String SAFE =
+  private static final int MAX_LIST_ITEMS = 200;
+  private static final int MAX_RECENT_WHEELS = 20;
+  private static final int TREND_DAYS = 60;
+  private static final String CONTENT_SECURITY_POLICY =
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; img-src 'self';"
           + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
   /// Nobody changes elements while they are written.
   @SuppressWarnings("NullAway") // generated code takes it so
-  private static final HtmlInterceptor PLAIN = null;
+  private static final HtmlInterceptor NO_INTERCEPTOR = null;
 
   /// How a report names the log of a build that failed.
-  private static final Pattern LOG = Pattern.compile("/logs/([\\w.+-]+\\.log)");
+  private static final Pattern BUILD_LOG_PATH_PATTERN = Pattern.compile("/logs/([\\w.+-]+\\.log)");
 
-  void routes(HttpRules rules) {
-    PackageIndexServer.get(rules, "/", this::overview);
-    PackageIndexServer.get(
+  void registerRoutes(HttpRules rules) {
+    PackageIndexServer.addGetRoute(rules, "/", this::sendHomePage);
+    PackageIndexServer.addGetRoute(
         rules,
         "/queue",
-        (_, answer) ->
-            page(
-                answer,
-                out -> JtequeueGenerated.render(out, PLAIN, wheels.queue(MOST), wheels.waiting())));
-    PackageIndexServer.get(rules, "/search", this::search);
-    PackageIndexServer.get(rules, "/project/{name}", this::project);
-    PackageIndexServer.get(rules, "/wheel/{sha256}", this::wheel);
-    PackageIndexServer.get(rules, "/badge/{name}", this::badge);
-    PackageIndexServer.get(rules, "/feed.atom", this::feed);
-    PackageIndexServer.get(rules, "/metrics", (_, answer) -> metrics(answer));
-    PackageIndexServer.get(
+        (_, response) ->
+            sendPage(
+                response,
+                out ->
+                    JtequeueGenerated.render(
+                        out,
+                        NO_INTERCEPTOR,
+                        database.findPending(MAX_LIST_ITEMS),
+                        database.countPending())));
+    PackageIndexServer.addGetRoute(rules, "/search", this::sendSearchResults);
+    PackageIndexServer.addGetRoute(rules, "/project/{name}", this::sendProjectPage);
+    PackageIndexServer.addGetRoute(rules, "/wheel/{sha256}", this::sendWheelReport);
+    PackageIndexServer.addGetRoute(rules, "/badge/{name}", this::sendBadge);
+    PackageIndexServer.addGetRoute(rules, "/feed.atom", this::sendAtomFeed);
+    PackageIndexServer.addGetRoute(rules, "/metrics", (_, response) -> sendMetrics(response));
+    PackageIndexServer.addGetRoute(
         rules,
         "/style.css",
-        (_, answer) ->
-            HttpResponseSender.send(
-                answer,
+        (_, response) ->
+            HttpResponseSender.sendText(
+                response,
                 "text/css",
-                HtmlReportFormatter.style() + ClasspathResources.text("apps/serve/serve.css")));
-    PackageIndexServer.get(
+                HtmlReportFormatter.readStylesheet()
+                    + ClasspathResources.text("apps/serve/serve.css")));
+    PackageIndexServer.addGetRoute(
         rules,
         "/live.js",
-        (_, answer) ->
-            HttpResponseSender.send(
-                answer, "text/javascript", ClasspathResources.text("apps/serve/live.js")));
+        (_, response) ->
+            HttpResponseSender.sendText(
+                response, "text/javascript", ClasspathResources.text("apps/serve/live.js")));
   }
 
-  private static void page(ServerResponse answer, Consumer<HtmlTemplateOutput> template) {
+  private static void sendPage(ServerResponse response, Consumer<HtmlTemplateOutput> template) {
     StringOutput text = new StringOutput();
     template.accept(new OwaspHtmlTemplateOutput(text));
-    answer.header(HeaderNames.create("Content-Security-Policy"), SAFE);
-    HttpResponseSender.send(answer, "text/html", text.toString());
+    response.header(HeaderNames.create("Content-Security-Policy"), CONTENT_SECURITY_POLICY);
+    HttpResponseSender.sendText(response, "text/html", text.toString());
   }
 
-  static void notice(ServerResponse answer, Status status, String title, String text) {
-    answer.status(status);
-    page(answer, out -> JtenoticeGenerated.render(out, PLAIN, title, text));
+  static void sendNoticePage(ServerResponse response, Status status, String title, String text) {
+    response.status(status);
+    sendPage(response, out -> JtenoticeGenerated.render(out, NO_INTERCEPTOR, title, text));
   }
 
-  private void overview(ServerRequest request, ServerResponse answer) {
-    ServerHomePageModel installed = overview(ServerBaseUrl.of(request), wheels.requested());
-    ServerHomePageModel newer = overview(ServerBaseUrl.of(request), wheels.verifiedInAdvance());
-    page(answer, out -> JtehomeGenerated.render(out, PLAIN, installed, newer));
+  private void sendHomePage(ServerRequest request, ServerResponse response) {
+    ServerHomePageModel requestedModel =
+        buildHomePageModel(ServerBaseUrl.of(request), database.requestedWheelQueries());
+    ServerHomePageModel verifiedInAdvanceModel =
+        buildHomePageModel(ServerBaseUrl.of(request), database.unrequestedWheelQueries());
+    sendPage(
+        response,
+        out ->
+            JtehomeGenerated.render(out, NO_INTERCEPTOR, requestedModel, verifiedInAdvanceModel));
   }
 
-  private ServerHomePageModel overview(ServerBaseUrl site, ServerWheelResultQueries group) {
-    List<WheelVerificationRow> alarms =
-        group.withoutMatch().stream().filter(this::needsALook).toList();
+  private ServerHomePageModel buildHomePageModel(
+      ServerBaseUrl baseUrl, ServerWheelResultQueries queries) {
+    List<WheelVerificationRow> flaggedWheels =
+        queries.findNonMatching().stream().filter(this::shouldFlag).toList();
     return new ServerHomePageModel(
-        site.index(),
-        group.results(),
-        wheels.waiting(),
-        wheels.days(DAYS),
-        alarms,
-        group.latest(LATEST).stream().filter(wheel -> !needsALook(wheel)).toList(),
+        baseUrl.simpleIndexUrl(),
+        queries.countByResult(),
+        database.countPending(),
+        database.computeDailyTotals(TREND_DAYS),
+        flaggedWheels,
+        queries.findRecentlyFinished(MAX_RECENT_WHEELS).stream()
+            .filter(wheel -> !shouldFlag(wheel))
+            .toList(),
         policy);
   }
 
   /// A server that only warns does not flag a wheel just because it could not rebuild it.
-  private boolean needsALook(WheelVerificationRow wheel) {
+  private boolean shouldFlag(WheelVerificationRow wheel) {
     return wheel
-        .verified()
-        .filter(result -> unproven.policy().decide(result).fails())
+        .toVerificationResult()
+        .filter(result -> unverifiedFinder.policy().evaluate(result).fails())
         .filter(result ->
-            result.result() != WheelMatchLevel.UNKNOWN
-                || wheel.unexplained()
-                || wheel.unverified().isPresent()
+            result.matchLevel() != WheelMatchLevel.UNKNOWN
+                || wheel.quickCheckFailed()
+                || wheel.failedRepositoryCheck().isPresent()
                 || policy != UnverifiedWheelServingPolicy.WARN)
         .isPresent();
   }
 
-  private void search(ServerRequest request, ServerResponse answer) {
-    String part = ProjectName.normalize(request.query().first("q").orElse("").strip());
-    List<String> found = wheels.projects(part, MOST);
-    if (found.size() == 1 || found.contains(part)) {
+  private void sendSearchResults(ServerRequest request, ServerResponse response) {
+    String query = ProjectName.normalize(request.query().first("q").orElse("").strip());
+    List<String> projectNames = database.searchProjectNames(query, MAX_LIST_ITEMS);
+    if (projectNames.size() == 1 || projectNames.contains(query)) {
       HttpResponseSender.redirect(
-          answer,
+          response,
           Status.SEE_OTHER_303,
-          "/project/" + (found.size() == 1 ? found.getFirst() : part));
+          "/project/" + (projectNames.size() == 1 ? projectNames.getFirst() : query));
       return;
     }
-    page(answer, out -> JtesearchGenerated.render(out, PLAIN, part, found));
+    sendPage(response, out -> JtesearchGenerated.render(out, NO_INTERCEPTOR, query, projectNames));
   }
 
-  private void project(ServerRequest request, ServerResponse answer) {
+  private void sendProjectPage(ServerRequest request, ServerResponse response) {
     String name = ProjectName.normalize(request.path().pathParameters().get("name"));
-    List<WheelVerificationRow> known = wheels.of(name);
-    if (known.isEmpty()) {
-      notice(answer, Status.NOT_FOUND_404, name, "Nobody asked for a wheel of it yet.");
+    List<WheelVerificationRow> projectWheels = database.findByProject(name);
+    if (projectWheels.isEmpty()) {
+      sendNoticePage(response, Status.NOT_FOUND_404, name, "Nobody asked for a wheel of it yet.");
     } else {
-      page(
-          answer,
-          out -> JteprojectGenerated.render(out, PLAIN, ProjectVerificationStatus.of(name, known)));
+      sendPage(
+          response,
+          out ->
+              JteprojectGenerated.render(
+                  out, NO_INTERCEPTOR, ProjectVerificationStatus.of(name, projectWheels)));
     }
   }
 
   /// All that was found out about a wheel, as `asaman verify --html` writes it.
-  private void wheel(ServerRequest request, ServerResponse answer) {
-    Optional<String> report = wheels.report(request.path().pathParameters().get("sha256"));
+  private void sendWheelReport(ServerRequest request, ServerResponse response) {
+    Optional<String> report =
+        database.findReportJson(request.path().pathParameters().get("sha256"));
     if (report.isEmpty()) {
-      notice(answer, Status.NOT_FOUND_404, "No result", "This wheel is not verified yet.");
+      sendNoticePage(
+          response, Status.NOT_FOUND_404, "No result", "This wheel is not verified yet.");
       return;
     }
-    WheelVerificationResult wheel = WheelVerificationResultJson.read(report.get());
+    WheelVerificationResult result = WheelVerificationResultJson.deserialize(report.get());
     ObjectNode document =
         (ObjectNode)
             JsonMapper.shared()
                 .readTree(
-                    VerificationJsonFormatter.of(
-                        program,
+                    VerificationJsonFormatter.format(
+                        programNameAndVersion,
                         VerificationReport.of(
-                            unproven.policy().decide(List.of(wheel), VerificationCoverage.NONE))));
-    ObjectNode site = document.putObject("site");
-    site.put("project", "/project/" + wheel.artifact().project());
-    String filename = wheel.artifact().filename();
-    if (!filename.isEmpty() && evidence.has(AttestationFolder.folder(WheelName.parse(filename)))) {
-      site.put(
-          "evidence", "/evidence/" + AttestationFolder.folder(WheelName.parse(filename)) + "/");
+                            unverifiedFinder
+                                .policy()
+                                .evaluate(List.of(result), VerificationCoverage.NONE))));
+    ObjectNode siteLinks = document.putObject("site");
+    siteLinks.put("project", "/project/" + result.artifact().normalizedName());
+    String filename = result.artifact().filename();
+    if (!filename.isEmpty()
+        && attestationFiles.exists(AttestationFolder.wheelDirectory(WheelName.parse(filename)))) {
+      siteLinks.put(
+          "evidence",
+          "/evidence/" + AttestationFolder.wheelDirectory(WheelName.parse(filename)) + "/");
     }
 
-    Matcher log = LOG.matcher(report.get());
-    if (log.find() && logs.has(log.group(1))) {
-      site.put("log", "/logs/" + log.group(1));
+    Matcher logPathMatcher = BUILD_LOG_PATH_PATTERN.matcher(report.get());
+    if (logPathMatcher.find() && logFiles.exists(logPathMatcher.group(1))) {
+      siteLinks.put("log", "/logs/" + logPathMatcher.group(1));
     }
-    HttpResponseSender.send(answer, "text/html", HtmlReportFormatter.served(document.toString()));
+    HttpResponseSender.sendText(
+        response, "text/html", HtmlReportFormatter.renderForServer(document.toString()));
   }
 
   /// The wheels that need a look.
-  private void feed(ServerRequest request, ServerResponse answer) {
-    String site = ServerBaseUrl.of(request).address() + "/";
-    List<WheelVerificationRow> bad = wheels.with(WheelMatchLevel.DIFFERS, LATEST);
+  private void sendAtomFeed(ServerRequest request, ServerResponse response) {
+    String baseUrl = ServerBaseUrl.of(request).url() + "/";
+    List<WheelVerificationRow> differingWheels =
+        database.findByResult(WheelMatchLevel.DIFFERS, MAX_RECENT_WHEELS);
     String entries =
-        bad.stream()
+        differingWheels.stream()
             .map(wheel ->
                 """
                 <entry><id>%1$swheel/%2$s</id><title>%3$s %4$s differs</title><updated>%5$s</updated>
                 <link href="%1$swheel/%2$s"/><summary>%6$s</summary></entry>
                 """
                     .formatted(
-                        site,
+                        baseUrl,
                         wheel.sha256(),
                         wheel.project(),
-                        SimpleIndexResponseBody.escaped(wheel.version()),
-                        wheel.changed(),
-                        SimpleIndexResponseBody.escaped(wheel.summary())))
+                        SimpleIndexResponseBody.escapeHtml(wheel.version()),
+                        wheel.changedAt(),
+                        SimpleIndexResponseBody.escapeHtml(wheel.summary())))
             .collect(Collectors.joining());
-    HttpResponseSender.send(
-        answer,
+    HttpResponseSender.sendText(
+        response,
         "application/atom+xml",
         """
         <?xml version="1.0" encoding="utf-8"?>
@@ -215,37 +239,43 @@ record StatusPageHandler(
         %3$s</feed>
         """
             .formatted(
-                site,
-                bad.stream().map(WheelVerificationRow::changed).findFirst().orElse(Instant.EPOCH),
+                baseUrl,
+                differingWheels.stream()
+                    .map(WheelVerificationRow::changedAt)
+                    .findFirst()
+                    .orElse(Instant.EPOCH),
                 entries));
   }
 
   /// For Prometheus.
-  private void metrics(ServerResponse answer) {
+  private void sendMetrics(ServerResponse response) {
     StringBuilder text = new StringBuilder("# TYPE asaman_wheels gauge\n");
-    wheels
-        .results()
+    database
+        .countByResult()
         .forEach((result, count) ->
             text.append("asaman_wheels{result=\"%s\"} %d\n".formatted(result, count)));
-    text.append("# TYPE asaman_queue gauge\nasaman_queue ").append(wheels.waiting()).append("\n");
+    text.append("# TYPE asaman_queue gauge\nasaman_queue ")
+        .append(database.countPending())
+        .append("\n");
     text.append("# TYPE asaman_requests_total counter\n");
-    log.answers()
+    log.responseCountsByStatus()
         .forEach((status, count) ->
             text.append(
                 "asaman_requests_total{status=\"%d\"} %d\n".formatted(status, count.get())));
-    HttpResponseSender.send(answer, "text/plain; version=0.0.4", text.toString());
+    HttpResponseSender.sendText(response, "text/plain; version=0.0.4", text.toString());
   }
 
-  private void badge(ServerRequest request, ServerResponse answer) {
+  private void sendBadge(ServerRequest request, ServerResponse response) {
     String name =
         ProjectName.normalize(
             request.path().pathParameters().get("name").replaceFirst("\\.svg$", ""));
-    ProjectVerificationStatus state = ProjectVerificationStatus.of(name, wheels.of(name));
-    String sentence = state.sentence();
-    String colour = state.isGood() ? "#14705a" : "#5a645f";
-    int width = 12 + 6 * sentence.length();
-    HttpResponseSender.send(
-        answer,
+    ProjectVerificationStatus projectStatus =
+        ProjectVerificationStatus.of(name, database.findByProject(name));
+    String summary = projectStatus.formatSummary();
+    String colour = projectStatus.newestReleaseMatches() ? "#14705a" : "#5a645f";
+    int width = 12 + 6 * summary.length();
+    HttpResponseSender.sendText(
+        response,
         "image/svg+xml",
         """
         <svg xmlns="http://www.w3.org/2000/svg" width="%1$d" height="20" role="img" aria-label="%2$s">
@@ -253,6 +283,6 @@ record StatusPageHandler(
         <text x="6" y="14" textLength="%4$d" fill="#fff" font-family="Verdana,sans-serif" font-size="11">%2$s</text>
         </svg>
         """
-            .formatted(width, sentence.replaceAll("[<>&\"]", ""), colour, width - 12));
+            .formatted(width, summary.replaceAll("[<>&\"]", ""), colour, width - 12));
   }
 }

@@ -16,55 +16,59 @@ import org.jdbi.v3.core.statement.StatementContext;
 
 /// How a server reads stored results. Without `--machine-code`, `equivalent` reads as `compiled`.
 /// What is stored does not change, so servers with and without the option can share a database.
-record StoredWheelResultMapper(boolean machineCode) {
-  WheelMatchLevel result(String word) {
-    return machineCode ? WheelMatchLevel.of(word) : WheelMatchLevel.of(word).withoutProof();
+record StoredWheelResultMapper(boolean checksMachineCode) {
+  WheelMatchLevel parseMatchLevel(String storedValue) {
+    return checksMachineCode
+        ? WheelMatchLevel.parse(storedValue)
+        : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
   }
 
   /// The result of a row, in SQL.
-  String column() {
-    return machineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
+  String resultColumnSql() {
+    return checksMachineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
   }
 
-  String summary(ResultSet row) throws SQLException {
-    return hides(row)
-        ? ResultAndFindingFormatter.noted(
-            row.getBoolean("noted"), ResultAndFindingFormatter.OTHER_COMPILER)
+  String readSummary(ResultSet row) throws SQLException {
+    return shouldDowngradeResult(row)
+        ? ResultAndFindingFormatter.addNotesPrefix(
+            row.getBoolean("noted"), ResultAndFindingFormatter.OTHER_COMPILER_SUMMARY)
         : row.getString("summary");
   }
 
-  String report(ResultSet row) throws SQLException {
-    if (!hides(row)) {
+  String readReport(ResultSet row) throws SQLException {
+    if (!shouldDowngradeResult(row)) {
       return row.getString("report");
     }
-    WheelVerificationResult stored = WheelVerificationResultJson.read(row.getString("report"));
-    return WheelVerificationResultJson.write(stored.withoutProof());
+    WheelVerificationResult storedResult =
+        WheelVerificationResultJson.deserialize(row.getString("report"));
+    return WheelVerificationResultJson.serialize(storedResult.withoutMachineCodeProof());
   }
 
-  private boolean hides(ResultSet row) throws SQLException {
-    return !machineCode && row.getString("result").equals(WheelMatchLevel.EQUIVALENT.toString());
+  private boolean shouldDowngradeResult(ResultSet row) throws SQLException {
+    return !checksMachineCode
+        && row.getString("result").equals(WheelMatchLevel.EQUIVALENT.toString());
   }
 
-  WheelVerificationRow wheel(ResultSet row, StatementContext context) throws SQLException {
+  WheelVerificationRow mapRow(ResultSet row, StatementContext context) throws SQLException {
     String result = row.getString("result");
     return new WheelVerificationRow(
         row.getString("sha256"),
         row.getString("project"),
         row.getString("version"),
         row.getString("filename"),
-        WheelVerificationRow.State.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+        WheelVerificationRow.JobState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
         row.getInt("attempts"),
-        result.isEmpty() ? Optional.empty() : Optional.of(result(result)),
-        summary(row),
+        result.isEmpty() ? Optional.empty() : Optional.of(parseMatchLevel(result)),
+        readSummary(row),
         Instant.ofEpochSecond(row.getLong("changed")),
         row.getInt("priority") > 0,
         row.getBoolean("unexplained"),
         row.getBoolean("noted"),
-        machineCode && row.getBoolean("other_instructions")
+        checksMachineCode && row.getBoolean("other_instructions")
             ? List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
             : List.of(),
         Optional.of(row.getString("repository"))
             .filter(json -> !json.isEmpty())
-            .map(GitRepositoryCheckResultJson::read));
+            .map(GitRepositoryCheckResultJson::deserialize));
   }
 }

@@ -22,21 +22,22 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
 /// A certificate with those that vouch for it, and its key, in one PEM file or in two.
-record TlsCertificateAndKeyFiles(Path certificate, Path key) {
-  private static final Pattern BLOCK =
+record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
+  private static final Pattern PEM_BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-  Tls tls() {
-    List<X509Certificate> chain = chain();
+  Tls loadTlsConfig() {
+    List<X509Certificate> chain = readCertificateChain();
     if (chain.isEmpty()) {
-      throw AsamanException.badFile(certificate, "holds no certificate", Hint.of("use a PEM file"));
+      throw AsamanException.badFile(
+          certificateFile, "holds no certificate", Hint.of("use a PEM file"));
     }
-    return Tls.builder().privateKey(secret()).privateKeyCertChain(chain).build();
+    return Tls.builder().privateKey(readPrivateKey()).privateKeyCertChain(chain).build();
   }
 
-  private List<X509Certificate> chain() {
+  private List<X509Certificate> readCertificateChain() {
     String text =
-        blocks(certificate)
+        readPemBlocks(certificateFile)
             .filter(block -> block.group(1).equals("CERTIFICATE"))
             .map(MatchResult::group)
             .collect(Collectors.joining("\n"));
@@ -48,37 +49,41 @@ record TlsCertificateAndKeyFiles(Path certificate, Path key) {
           .toList();
     } catch (GeneralSecurityException _) {
       throw AsamanException.badFile(
-          certificate, "holds a broken certificate", Hint.of("use a PEM file"));
+          certificateFile, "holds a broken certificate", Hint.of("use a PEM file"));
     }
   }
 
-  private PrivateKey secret() {
+  private PrivateKey readPrivateKey() {
     MatchResult block =
-        blocks(key)
-            .filter(one -> one.group(1).endsWith("PRIVATE KEY"))
+        readPemBlocks(keyFile)
+            .filter(pemBlock -> pemBlock.group(1).endsWith("PRIVATE KEY"))
             .findFirst()
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    key, "holds no private key", Hint.of("name its file with --tls-key")));
+                    keyFile, "holds no private key", Hint.of("name its file with --tls-key")));
     if (block.group(1).equals("PRIVATE KEY")) {
-      byte[] encoded = Base64.getMimeDecoder().decode(block.group(2).strip());
+      byte[] keyBytes = Base64.getMimeDecoder().decode(block.group(2).strip());
       for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
         try {
           return KeyFactory.getInstance(algorithm)
-              .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+              .generatePrivate(new PKCS8EncodedKeySpec(keyBytes));
         } catch (GeneralSecurityException _) {
           // It is of another kind.
         }
       }
     }
     throw AsamanException.badFile(
-        key,
+        keyFile,
         "holds a key in a form that asaman does not read",
-        Hint.of("convert it: openssl pkcs8 -topk8 -nodes -in " + key + " -out new.key"));
+        Hint.of("convert it: openssl pkcs8 -topk8 -nodes -in " + keyFile + " -out new.key"));
   }
 
-  private static Stream<MatchResult> blocks(Path file) {
+  private static Stream<MatchResult> readPemBlocks(Path file) {
     return ExceptionTranslator.read(
-        file, () -> BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results());
+        file,
+        () ->
+            PEM_BLOCK_PATTERN
+                .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                .results());
   }
 }

@@ -17,30 +17,35 @@ import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
 /// Applies the decisions of the policy to the files of a project.
 ///
-/// @param reports gives all that was found out about a wheel, by its SHA-256
+/// @param reportLoader gives all that was found out about a wheel, by its SHA-256
 record UnverifiedDistributionFinder(
-    VerificationPolicy policy, Function<String, Optional<WheelVerificationResult>> reports) {
-  private static final String NOT_YET = "not verified yet; try again in a few minutes";
+    VerificationPolicy policy, Function<String, Optional<WheelVerificationResult>> reportLoader) {
+  private static final String NOT_VERIFIED_YET_MESSAGE =
+      "not verified yet; try again in a few minutes";
 
   /// Why files are not proven; empty for those that are.
-  Map<DistributionFile, String> objections(
-      IndexProjectPage project, Map<String, WheelVerificationRow> known) {
+  Map<DistributionFile, String> findUnverifiedReasons(
+      IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
     ProjectName name = project.name();
-    Map<DistributionFile, String> objections = new HashMap<>();
-    Map<Version, String> releases = new HashMap<>();
+    Map<DistributionFile, String> reasonsByFile = new HashMap<>();
+    Map<Version, String> reasonsByVersion = new HashMap<>();
     for (DistributionFile file : project.files()) {
       if (file.isWheel()) {
-        String why =
-            file.url().equals(WheelVerificationDatabase.Built.PLACE)
-                ? objectionToSource(file.version(name), known.values())
-                : objection(
-                    file.sha256().flatMap(sha256 -> Optional.ofNullable(known.get(sha256))));
+        String reason =
+            file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)
+                ? describeSdistFailure(file.version(name), wheelsBySha256.values())
+                : describeWheelFailure(
+                    file.sha256()
+                        .flatMap(sha256 -> Optional.ofNullable(wheelsBySha256.get(sha256))));
         file.version(name)
             .ifPresent(version ->
-                releases.merge(
-                    version, why, (one, other) -> one.isEmpty() || other.isEmpty() ? "" : one));
-        if (!why.isEmpty()) {
-          objections.put(file, why);
+                reasonsByVersion.merge(
+                    version,
+                    reason,
+                    (firstReason, secondReason) ->
+                        firstReason.isEmpty() || secondReason.isEmpty() ? "" : firstReason));
+        if (!reason.isEmpty()) {
+          reasonsByFile.put(file, reason);
         }
       }
     }
@@ -49,61 +54,69 @@ record UnverifiedDistributionFinder(
         .filter(file -> !file.isWheel())
         .forEach(file ->
             file.version(name)
-                .map(version -> releases.getOrDefault(version, "has no wheel that is proven"))
-                .filter(why -> !why.isEmpty())
-                .ifPresent(why -> objections.put(file, why)));
-    return objections;
+                .map(version ->
+                    reasonsByVersion.getOrDefault(version, "has no wheel that is proven"))
+                .filter(reason -> !reason.isEmpty())
+                .ifPresent(reason -> reasonsByFile.put(file, reason)));
+    return reasonsByFile;
   }
 
   /// The whole report is read only where a decision needs its findings.
-  Optional<WheelVerificationResult> verified(WheelVerificationRow wheel) {
+  Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
     return wheel
-        .verified()
-        .map(brief ->
+        .toVerificationResult()
+        .map(briefResult ->
             policy.config().acceptedFindings().stream()
-                    .noneMatch(one -> one.name().value().equals(wheel.project()))
-                ? brief
-                : reports
+                    .noneMatch(
+                        acceptedFinding -> acceptedFinding.name().value().equals(wheel.project()))
+                ? briefResult
+                : reportLoader
                     .apply(wheel.sha256())
-                    .map(whole -> wheel.repository().map(whole::withSource).orElse(whole))
-                    .orElse(brief));
+                    .map(fullResult ->
+                        wheel
+                            .repositoryResult()
+                            .map(fullResult::withCommitComparison)
+                            .orElse(fullResult))
+                    .orElse(briefResult));
   }
 
   /// Why a wheel is not good enough; empty if it is.
-  private String objection(Optional<WheelVerificationRow> known) {
-    return known
-        .flatMap(this::verified)
-        .map(policy::decide)
+  private String describeWheelFailure(Optional<WheelVerificationRow> row) {
+    return row.flatMap(this::loadResult)
+        .map(policy::evaluate)
         .map(wheel ->
-            wheel.wheel().fails()
-                ? (wheel.result().result() + ": " + wheel.result().summary()).strip()
-                : objectionToRepository(wheel))
-        .orElse(NOT_YET);
+            wheel.wheelDecision().fails()
+                ? (wheel.result().matchLevel() + ": " + wheel.result().summary()).strip()
+                : describeRepositoryFailure(wheel))
+        .orElse(NOT_VERIFIED_YET_MESSAGE);
   }
 
   /// A wheel that was built here is as good as the source distributions of its version.
-  private String objectionToSource(
-      Optional<Version> version, Collection<WheelVerificationRow> known) {
+  private String describeSdistFailure(
+      Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
     if (!policy.requiresRepository()) {
       return "";
     }
-    return known.stream()
-        .filter(file ->
-            file.isSource() && file.artifact().release().map(Release::version).equals(version))
+    return projectRows.stream()
+        .filter(
+            file -> file.isSdist() && file.fileId().release().map(Release::version).equals(version))
         .map(file ->
-            file.repository()
-                .map(WheelVerificationResult.unknown(file.artifact(), "")::withSource)
-                .map(policy::decide)
-                .map(this::objectionToRepository)
-                .orElse(NOT_YET))
+            file.repositoryResult()
+                .map(WheelVerificationResult.unknown(file.fileId(), "")::withCommitComparison)
+                .map(policy::evaluate)
+                .map(this::describeRepositoryFailure)
+                .orElse(NOT_VERIFIED_YET_MESSAGE))
         .max(Comparator.naturalOrder())
-        .orElse(NOT_YET);
+        .orElse(NOT_VERIFIED_YET_MESSAGE);
   }
 
-  private String objectionToRepository(WheelWithPolicyDecisions wheel) {
+  private String describeRepositoryFailure(WheelWithPolicyDecisions wheel) {
     return wheel
-        .source()
-        .map(one -> one.fails() ? one.open().word() + ": " + one.open().summary() : "")
-        .orElse(policy.requiresRepository() ? NOT_YET : "");
+        .repositoryDecision()
+        .map(decision ->
+            decision.fails()
+                ? decision.remainingResult().label() + ": " + decision.remainingResult().summary()
+                : "")
+        .orElse(policy.requiresRepository() ? NOT_VERIFIED_YET_MESSAGE : "");
   }
 }

@@ -12,7 +12,7 @@ public enum UnverifiedWheelServingPolicy {
   STRICT;
 
   /// What installers get, for people.
-  public String sentence() {
+  public String description() {
     return switch (this) {
       case WARN -> "Wheels that are not proven are served too, and flagged here.";
       case AVOID -> "Wheels that are not proven are installed only if they are pinned.";

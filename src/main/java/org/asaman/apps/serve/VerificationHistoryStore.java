@@ -6,50 +6,55 @@ import java.util.Map;
 import org.asaman.proof.model.WheelMatchLevel;
 
 /// Results that passed under older rules. They are kept here, and their wheels are verified again.
-record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMapper view) {
-  private static final String OUTDATED =
+record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMapper resultMapper) {
+  private static final String WHERE_OUTDATED_SQL =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
   /// One earlier result, with its report as JSON.
-  record Entry(int rules, WheelMatchLevel result, String summary, Instant changed, String report) {}
+  record ArchivedResult(
+      int rulesVersion,
+      WheelMatchLevel result,
+      String summary,
+      Instant changedAt,
+      String reportJson) {}
 
   /// Queues the outdated results. Equal bytes depend on no rule, so a match counts in the meantime.
-  void retireBefore(int rules) {
-    Map<String, Integer> values = Map.of("rules", rules);
-    database.transaction(() -> {
+  void archiveResultsOlderThan(int rulesVersion) {
+    Map<String, Integer> parameters = Map.of("rules", rulesVersion);
+    database.runInTransaction(() -> {
       // A server with `--repository` queues whatever lacks that outcome.
       database.update(
           "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'",
-          values);
+          parameters);
       database.update(
           "insert into history select sha256, rules, result, summary, changed, report, noted from wheel"
-              + OUTDATED
+              + WHERE_OUTDATED_SQL
               + " on conflict (sha256, rules) do nothing",
-          values);
+          parameters);
       database.update(
           "update wheel set state = 'queued', attempts = 0, due = 0"
-              + OUTDATED
+              + WHERE_OUTDATED_SQL
               + " and state = 'done'",
-          values);
+          parameters);
       database.update(
           "update wheel set result = '', summary = '', report = ''"
-              + OUTDATED
+              + WHERE_OUTDATED_SQL
               + " and result <> 'match'",
-          values);
+          parameters);
     });
   }
 
   /// The oldest first.
-  List<Entry> of(String sha256) {
-    return database.list(
+  List<ArchivedResult> findBySha256(String sha256) {
+    return database.queryList(
         "select * from history where sha256 = :sha256 order by rules",
         Map.of("sha256", sha256),
         (row, _) ->
-            new Entry(
+            new ArchivedResult(
                 row.getInt("rules"),
-                view.result(row.getString("result")),
-                view.summary(row),
+                resultMapper.parseMatchLevel(row.getString("result")),
+                resultMapper.readSummary(row),
                 Instant.ofEpochSecond(row.getLong("changed")),
-                view.report(row)));
+                resultMapper.readReport(row)));
   }
 }

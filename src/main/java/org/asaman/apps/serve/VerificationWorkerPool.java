@@ -22,60 +22,61 @@ import org.asaman.proof.verify.WheelVerificationResultJson;
 
 /// Verifies what is in the queue. A wheel whose worker ends in the middle is taken again.
 final class VerificationWorkerPool implements AutoCloseable {
-  private static final Duration NAP = Duration.ofMillis(500);
-  private static final Duration LAST_STEPS = Duration.ofSeconds(15);
-  private static final Duration SLOWLY = Duration.ofSeconds(5);
-  private static final int MOST_WRITES = 60;
-  private static final int MOST_ATTEMPTS = 5;
+  private static final Duration QUEUE_POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration WRITE_RETRY_DELAY = Duration.ofSeconds(5);
+  private static final int MAX_WRITE_ATTEMPTS = 60;
+  private static final int MAX_VERIFY_ATTEMPTS = 5;
 
-  private final WheelVerificationDatabase wheels;
-  private final ServerJobExecutor verifier;
-  private final DiskCacheStore store;
+  private final WheelVerificationDatabase database;
+  private final ServerJobExecutor jobExecutor;
+  private final DiskCacheStore cache;
   private final ServerEventLogger log;
   private final List<Thread> threads = new ArrayList<>();
-  private final List<String> names = new ArrayList<>();
+  private final List<String> workerIds = new ArrayList<>();
 
   /// An interruption alone may get lost in a library.
-  private volatile boolean ended;
+  private volatile boolean isClosed;
 
   VerificationWorkerPool(
-      WheelVerificationDatabase wheels,
-      ServerJobExecutor verifier,
-      DiskCacheStore store,
+      WheelVerificationDatabase database,
+      ServerJobExecutor jobExecutor,
+      DiskCacheStore cache,
       ServerEventLogger log,
-      int count) {
-    this.wheels = wheels;
-    this.verifier = verifier;
-    this.store = store;
+      int workerCount) {
+    this.database = database;
+    this.jobExecutor = jobExecutor;
+    this.cache = cache;
     this.log = log;
-    for (int i = 0; i < count; i++) {
-      String name = UUID.randomUUID().toString();
-      names.add(name);
+    for (int i = 0; i < workerCount; i++) {
+      String workerId = UUID.randomUUID().toString();
+      workerIds.add(workerId);
       // Not virtual: builds wait in system calls, and would hold up those who ask.
-      threads.add(Thread.ofPlatform().daemon().name("worker " + i).start(() -> work(name)));
+      threads.add(
+          Thread.ofPlatform().daemon().name("worker " + i).start(() -> runWorker(workerId)));
     }
-    threads.add(Thread.ofPlatform().daemon().name("pulse").start(this::live));
+    threads.add(Thread.ofPlatform().daemon().name("pulse").start(this::sendHeartbeats));
   }
 
-  private void live() {
+  private void sendHeartbeats() {
     try {
-      while (!ended) {
-        Thread.sleep(WheelVerificationDatabase.PATIENCE.dividedBy(4));
-        tried(() -> names.forEach(wheels::alive));
+      while (!isClosed) {
+        Thread.sleep(WheelVerificationDatabase.HEARTBEAT_TIMEOUT.dividedBy(4));
+        tryDatabaseUpdate(() -> workerIds.forEach(database::recordHeartbeat));
       }
     } catch (InterruptedException _) {
       // The server ends.
     }
   }
 
-  private void work(String name) {
+  private void runWorker(String workerId) {
     try {
-      while (!ended) {
-        Optional<WheelVerificationRow> next = next(name);
-        if (next.isPresent()) {
-          verify(next.get(), name);
+      while (!isClosed) {
+        Optional<WheelVerificationRow> nextWheel = claimNextWheel(workerId);
+        if (nextWheel.isPresent()) {
+          verify(nextWheel.get(), workerId);
         } else {
-          Thread.sleep(NAP);
+          Thread.sleep(QUEUE_POLL_INTERVAL);
         }
       }
     } catch (InterruptedException | CancellationException _) {
@@ -84,151 +85,160 @@ final class VerificationWorkerPool implements AutoCloseable {
   }
 
   /// Nothing while the database does not answer.
-  private Optional<WheelVerificationRow> next(String name) {
-    List<WheelVerificationRow> taken = new ArrayList<>();
-    boolean _ = tried(() -> wheels.take(name).ifPresent(taken::add));
-    return taken.stream().findFirst();
+  private Optional<WheelVerificationRow> claimNextWheel(String workerId) {
+    List<WheelVerificationRow> claimedWheels = new ArrayList<>();
+    boolean _ = tryDatabaseUpdate(() -> database.claimNext(workerId).ifPresent(claimedWheels::add));
+    return claimedWheels.stream().findFirst();
   }
 
   /// Whether the database did what it was asked to.
-  private boolean tried(Runnable change) {
+  private boolean tryDatabaseUpdate(Runnable update) {
     try {
-      change.run();
+      update.run();
       return true;
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.failed("the database does not answer", e);
+      log.logError("the database does not answer", e);
       return false;
     }
   }
 
   /// Tries for some minutes: a result may have taken an hour.
-  private void write(Runnable change) throws InterruptedException {
-    for (int i = 0; i < MOST_WRITES && !tried(change); i++) {
-      Thread.sleep(SLOWLY);
+  private void writeWithRetry(Runnable update) throws InterruptedException {
+    for (int i = 0; i < MAX_WRITE_ATTEMPTS && !tryDatabaseUpdate(update); i++) {
+      Thread.sleep(WRITE_RETRY_DELAY);
     }
   }
 
-  private void verify(WheelVerificationRow wheel, String name) throws InterruptedException {
-    String why;
-    boolean mayPass;
+  private void verify(WheelVerificationRow wheel, String workerId) throws InterruptedException {
+    String failureReason;
+    boolean isTransient;
     try {
-      if (wheel.attempts() > MOST_ATTEMPTS) {
-        done(wheel, name, failed(wheel, "ended the server each time"));
+      if (wheel.attempts() > MAX_VERIFY_ATTEMPTS) {
+        saveVerificationResult(
+            wheel, workerId, createUnknownResult(wheel, "ended the server each time"));
         return;
       }
-      if (wheel.isSource()) {
-        build(wheel, name);
+      if (wheel.isSdist()) {
+        build(wheel, workerId);
         return;
       }
-      WheelVerificationResult report = verifier.verify(wheel);
-      why = report.summary();
-      mayPass = report.has(MismatchOrFailureCause.NO_ANSWER);
-      if (!mayPass || wheel.attempts() >= MOST_ATTEMPTS) {
-        done(wheel, name, report);
+      WheelVerificationResult report = jobExecutor.verify(wheel);
+      failureReason = report.summary();
+      isTransient = report.hasCause(MismatchOrFailureCause.NO_ANSWER);
+      if (!isTransient || wheel.attempts() >= MAX_VERIFY_ATTEMPTS) {
+        saveVerificationResult(wheel, workerId, report);
         return;
       }
     } catch (AsamanException e) {
-      why = ProblemFormatter.oneLine(e.problem());
+      failureReason = ProblemFormatter.oneLine(e.problem());
       // What it says of the wheel itself is no exception but a report.
-      mayPass = !wheel.isSource() || e.problem().isTransient();
+      isTransient = !wheel.isSdist() || e.problem().isTransient();
     } catch (MachineSetupException e) {
       // It says nothing about the wheel, which waits until the machine is repaired.
       String reason = ProblemFormatter.oneLine(e.error().problem());
-      write(() -> wheels.postpone(wheel, name, Duration.ofMinutes(10), reason));
+      writeWithRetry(() -> database.postpone(wheel, workerId, Duration.ofMinutes(10), reason));
       return;
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException | Error e) {
-      log.failed(wheel.filename(), e);
-      why = "an error of asaman: " + e;
-      mayPass = true;
+      log.logError(wheel.filename(), e);
+      failureReason = "an error of asaman: " + e;
+      isTransient = true;
     }
-    if (mayPass && wheel.attempts() < MOST_ATTEMPTS) {
-      String reason = why;
-      write(() -> wheels.later(wheel, name, Duration.ofMinutes(1L << wheel.attempts()), reason));
+    if (isTransient && wheel.attempts() < MAX_VERIFY_ATTEMPTS) {
+      String reason = failureReason;
+      writeWithRetry(() ->
+          database.retryLater(wheel, workerId, Duration.ofMinutes(1L << wheel.attempts()), reason));
     } else {
-      done(wheel, name, failed(wheel, why));
+      saveVerificationResult(wheel, workerId, createUnknownResult(wheel, failureReason));
     }
   }
 
   /// An index may list files whose names are not those of wheels.
-  private static WheelVerificationResult failed(WheelVerificationRow wheel, String why) {
+  private static WheelVerificationResult createUnknownResult(
+      WheelVerificationRow wheel, String failureReason) {
     return WheelVerificationResult.unknown(
-        wheel.artifact().wheel().isPresent()
-            ? wheel.artifact()
+        wheel.fileId().wheelName().isPresent()
+            ? wheel.fileId()
             : new DistributionFileId(wheel.project(), wheel.version(), "", ""),
-        why);
+        failureReason);
   }
 
-  private void build(WheelVerificationRow source, String name) throws InterruptedException {
-    try (ScratchFolder folder = store.createScratchFolder("serve")) {
-      Path wheel = verifier.build(source, folder.path());
-      byte[] content = WheelVerificationDatabase.content(wheel);
-      finish(
-          source,
-          name,
-          verifier.compare(source),
-          () -> wheels.built(source, name, String.valueOf(wheel.getFileName()), content));
-      log.result(source, WheelVerificationRow.State.BUILT.toString(), "");
+  private void build(WheelVerificationRow sdist, String workerId) throws InterruptedException {
+    try (ScratchFolder scratchDirectory = cache.createScratchFolder("serve")) {
+      Path wheel = jobExecutor.build(sdist, scratchDirectory.path());
+      byte[] content = WheelVerificationDatabase.readWheelFile(wheel);
+      finishJob(
+          sdist,
+          workerId,
+          jobExecutor.compareWithRepository(sdist),
+          () ->
+              database.saveBuiltWheel(
+                  sdist, workerId, String.valueOf(wheel.getFileName()), content));
+      log.result(sdist, WheelVerificationRow.JobState.BUILT.toString(), "");
     }
   }
 
-  private void done(WheelVerificationRow wheel, String name, WheelVerificationResult report)
+  private void saveVerificationResult(
+      WheelVerificationRow wheel, String workerId, WheelVerificationResult report)
       throws InterruptedException {
-    WheelMatchLevel result = report.result();
-    Optional<QuickCheckResult> quick =
-        report.screening().filter(_ -> result == WheelMatchLevel.UNKNOWN);
+    WheelMatchLevel result = report.matchLevel();
+    Optional<QuickCheckResult> quickCheck =
+        report.quickCheck().filter(_ -> result == WheelMatchLevel.UNKNOWN);
     String summary =
-        report.outcome().summary() + quick.map(VerificationWorkerPool::describe).orElse("");
-    boolean unexplained = quick.filter(found -> !found.isTraced()).isPresent();
-    finish(
+        report.wheelComparison().summary()
+            + quickCheck.map(VerificationWorkerPool::formatQuickCheck).orElse("");
+    boolean quickCheckFailed =
+        quickCheck.filter(checkResult -> !checkResult.isExplainedBySdist()).isPresent();
+    finishJob(
         wheel,
-        name,
-        report.repository(),
+        workerId,
+        report.repositoryCheck(),
         () ->
-            wheels.done(
+            database.saveResult(
                 wheel,
-                name,
-                report.outcome(),
+                workerId,
+                report.wheelComparison(),
                 summary,
-                unexplained,
-                WheelVerificationResultJson.write(report)));
+                quickCheckFailed,
+                WheelVerificationResultJson.serialize(report)));
     log.result(wheel, result.toString(), summary);
   }
 
-  private void finish(
+  private void finishJob(
       WheelVerificationRow wheel,
-      String name,
-      Optional<GitRepositoryCheckResult> repository,
-      Runnable result)
+      String workerId,
+      Optional<GitRepositoryCheckResult> repositoryResult,
+      Runnable saveResult)
       throws InterruptedException {
-    write(() -> wheels.repositories().keep(wheel, name, repository));
-    write(result);
-    if (repository.filter(GitRepositoryCheckResult::isTemporary).isPresent()) {
-      write(() -> wheels.repositories().retry(wheel));
+    writeWithRetry(
+        () -> database.repositoryResultStore().saveResult(wheel, workerId, repositoryResult));
+    writeWithRetry(saveResult);
+    if (repositoryResult.filter(GitRepositoryCheckResult::isTransientFailure).isPresent()) {
+      writeWithRetry(() -> database.repositoryResultStore().scheduleRetry(wheel));
     }
   }
 
   /// Ends the builds that run, and gives their wheels back to the queue.
   @Override
   public void close() {
-    ended = true;
+    isClosed = true;
     threads.forEach(Thread::interrupt);
     try {
       for (Thread thread : threads) {
-        boolean _ = thread.join(LAST_STEPS);
+        boolean _ = thread.join(SHUTDOWN_TIMEOUT);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    boolean _ = tried(() -> names.forEach(wheels::release));
+    boolean _ = tryDatabaseUpdate(() -> workerIds.forEach(database::releaseClaimedWheels));
   }
 
-  private static String describe(QuickCheckResult quick) {
-    String result = "; quick check: " + quick.word();
-    if (!quick.isTraced()) {
-      return result + ": " + quick.summary();
+  private static String formatQuickCheck(QuickCheckResult quickCheck) {
+    String text = "; quick check: " + quickCheck.label();
+    if (!quickCheck.isExplainedBySdist()) {
+      return text + ": " + quickCheck.summary();
     }
-    return quick.hasMachineCode() ? result + ", machine code not checked" : result;
+    return quickCheck.hasMachineCode() ? text + ", machine code not checked" : text;
   }
 }

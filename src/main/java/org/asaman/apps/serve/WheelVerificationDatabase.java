@@ -32,57 +32,57 @@ import org.jdbi.v3.core.Jdbi;
 /// share.
 public final class WheelVerificationDatabase implements AutoCloseable {
   /// A worker that says nothing for so long is gone, and its wheel is free again.
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(2);
 
   /// Of a wheel that is kept in the database.
-  private static final long LARGEST = 256 << 20;
+  private static final long MAX_STORED_WHEEL_BYTES = 256 << 20;
 
   private static final String COLUMNS =
       "sha256, project, version, filename, state, attempts, result, summary, changed,"
           + " priority, unexplained, repository, noted, other_instructions";
 
-  private static final String QUEUE_AGAIN =
+  private static final String REQUEUE_SQL =
       "update wheel set state = 'queued', attempts = 0, due = 0, changed = :now"
           + " where sha256 = :sha256";
 
-  private final HikariDataSource source;
-  private final HikariDataSource writers;
-  private final SqlStatementRunner database;
-  private final SqlStatementRunner writing;
-  private final boolean shared;
-  private final StoredWheelResultMapper view;
+  private final HikariDataSource readPool;
+  private final HikariDataSource writePool;
+  private final SqlStatementRunner reader;
+  private final SqlStatementRunner writer;
+  private final boolean isPostgres;
+  private final StoredWheelResultMapper resultMapper;
 
-  /// @param writers has one connection where only one may write at a time: SQLite would let threads
-  ///   wait inside itself, and keep the one that it waits for from running
+  /// @param writePool has one connection where only one may write at a time: SQLite would let
+  ///   threads wait inside itself, and keep the one that it waits for from running
   private WheelVerificationDatabase(
-      HikariDataSource source,
-      HikariDataSource writers,
-      boolean shared,
-      StoredWheelResultMapper view) {
-    this.view = view;
-    this.source = source;
-    this.writers = writers;
-    this.database = new SqlStatementRunner(Jdbi.create(source));
-    this.writing = new SqlStatementRunner(Jdbi.create(writers));
-    this.shared = shared;
+      HikariDataSource readPool,
+      HikariDataSource writePool,
+      boolean isPostgres,
+      StoredWheelResultMapper resultMapper) {
+    this.resultMapper = resultMapper;
+    this.readPool = readPool;
+    this.writePool = writePool;
+    this.reader = new SqlStatementRunner(Jdbi.create(readPool));
+    this.writer = new SqlStatementRunner(Jdbi.create(writePool));
+    this.isPostgres = isPostgres;
   }
 
   /// Opens a database, and makes its tables.
   ///
-  /// @param place the address of a PostgreSQL database, or the path of a file, which is made
-  public static WheelVerificationDatabase open(String place) {
-    return open(place, false);
+  /// @param location the address of a PostgreSQL database, or the path of a file, which is made
+  public static WheelVerificationDatabase open(String location) {
+    return open(location, false);
   }
 
   /// The same for a server that may prove machine code. Such a server queues the wheels that lack
   /// that try.
-  public static WheelVerificationDatabase open(String place, boolean machineCode) {
-    boolean shared = place.startsWith("jdbc:");
+  public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
+    boolean isPostgres = location.startsWith("jdbc:");
     try {
-      HikariDataSource source = connections(place, 8);
+      HikariDataSource readPool = createConnectionPool(location, 8);
       var _ =
           Flyway.configure()
-              .dataSource(source)
+              .dataSource(readPool)
               .locations(new String[0])
               .javaMigrations(
                   new DatabaseMigration(1, "wheels"),
@@ -92,33 +92,36 @@ public final class WheelVerificationDatabase implements AutoCloseable {
                   new DatabaseMigration(5, "notes"))
               .load()
               .migrate();
-      WheelVerificationDatabase wheels =
+      WheelVerificationDatabase database =
           new WheelVerificationDatabase(
-              source,
-              shared ? source : connections(place, 1),
-              shared,
-              new StoredWheelResultMapper(machineCode));
-      if (!shared) {
+              readPool,
+              isPostgres ? readPool : createConnectionPool(location, 1),
+              isPostgres,
+              new StoredWheelResultMapper(checksMachineCode));
+      if (!isPostgres) {
         // The file has one server, and this one has no workers yet.
-        wheels.writing.update("update wheel set alive = 0", Map.of());
+        database.writer.update("update wheel set alive = 0", Map.of());
       }
-      new VerificationHistoryStore(wheels.writing, wheels.view).retireBefore(FindingType.VERSION);
-      if (machineCode) {
-        wheels.queueForProof();
+      new VerificationHistoryStore(database.writer, database.resultMapper)
+          .archiveResultsOlderThan(FindingType.RULES_VERSION);
+      if (checksMachineCode) {
+        database.requeueForMachineCodeCheck();
       }
-      return wheels;
+      return database;
     } catch (RuntimeException e) {
-      String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new AsamanException(
           new Problem.Usage(
-              "the database cannot be opened: " + why,
-              shared ? Hint.of("check --database") : Hint.of("choose another folder with --data")),
+              "the database cannot be opened: " + reason,
+              isPostgres
+                  ? Hint.of("check --database")
+                  : Hint.of("choose another folder with --data")),
           e);
     }
   }
 
-  private void queueForProof() {
-    writing.update(
+  private void requeueForMachineCodeCheck() {
+    writer.update(
 """
 update wheel set state = 'queued', attempts = 0, due = 0
 where state = 'done' and report not like '%"not-proven"%'
@@ -127,36 +130,37 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of());
   }
 
-  private static HikariDataSource connections(String place, int most) {
+  private static HikariDataSource createConnectionPool(String location, int maxConnections) {
     HikariConfig config = new HikariConfig();
-    if (place.startsWith("jdbc:")) {
+    if (location.startsWith("jdbc:")) {
       config.setDriverClassName("org.postgresql.Driver");
-      config.setJdbcUrl(place);
+      config.setJdbcUrl(location);
     } else {
       config.setDriverClassName("org.sqlite.JDBC");
-      config.setJdbcUrl("jdbc:sqlite:" + place);
+      config.setJdbcUrl("jdbc:sqlite:" + location);
       config.addDataSourceProperty("journal_mode", "WAL");
       config.addDataSourceProperty("busy_timeout", "20000");
       config.addDataSourceProperty("transaction_mode", "IMMEDIATE");
       config.addDataSourceProperty("synchronous", "NORMAL");
     }
-    config.setMaximumPoolSize(most);
+    config.setMaximumPoolSize(maxConnections);
     config.setInitializationFailTimeout(5_000);
     return new HikariDataSource(config);
   }
 
   @Override
   public void close() {
-    writers.close();
-    source.close();
+    writePool.close();
+    readPool.close();
   }
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
   ///
   /// @param priority the highest come first; a later question may only raise it. It is 0 for a
   ///   wheel that is only verified in advance
-  public void ask(String sha256, String project, String version, String filename, int priority) {
-    writing.update(
+  public void enqueue(
+      String sha256, String project, String version, String filename, int priority) {
+    writer.update(
         """
         insert into wheel (sha256, project, version, filename, state, priority, attempts,
           due, worker, alive, result, summary, changed, report)
@@ -171,13 +175,13 @@ where state = 'done' and report not like '%"not-proven"%'
             "version", version,
             "filename", filename,
             "priority", priority,
-            "now", now()));
+            "now", nowEpochSeconds()));
   }
 
   /// Gives a worker the next wheel, and no other worker the same. One that it has already is one
   /// that it lost: it asks only when it has nothing to do.
-  public Optional<WheelVerificationRow> take(String worker) {
-    return writing.first(
+  public Optional<WheelVerificationRow> claimNext(String workerId) {
+    return writer.queryFirst(
         """
         update wheel set state = 'running', worker = :worker, alive = :now, changed = :now,
           attempts = attempts + 1
@@ -188,83 +192,94 @@ where state = 'done' and report not like '%"not-proven"%'
           order by priority desc, due, changed, filename limit 1 %s)
         returning %s
         """
-            .formatted(shared ? "for update skip locked" : "", COLUMNS),
-        Map.of("worker", worker, "now", now(), "gone", now() - PATIENCE.toSeconds()),
-        view::wheel);
+            .formatted(isPostgres ? "for update skip locked" : "", COLUMNS),
+        Map.of(
+            "worker",
+            workerId,
+            "now",
+            nowEpochSeconds(),
+            "gone",
+            nowEpochSeconds() - HEARTBEAT_TIMEOUT.toSeconds()),
+        resultMapper::mapRow);
   }
 
   /// Says that a worker still lives.
-  public void alive(String worker) {
-    writing.update(
+  public void recordHeartbeat(String workerId) {
+    writer.update(
         "update wheel set alive = :now where worker = :worker",
-        Map.of("now", now(), "worker", worker));
+        Map.of("now", nowEpochSeconds(), "worker", workerId));
   }
 
   /// Ends the work on a wheel, if it is still this worker's.
-  public void done(
+  public void saveResult(
       WheelVerificationRow wheel,
-      String worker,
+      String workerId,
       WheelToSdistStageResult outcome,
       String summary,
-      boolean unexplained,
-      String report) {
-    writing.update(
+      boolean quickCheckFailed,
+      String reportJson) {
+    writer.update(
         """
         update wheel set state = 'done', result = :result, summary = :summary,
           report = :report, unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules, changed = :now, worker = ''
         where sha256 = :sha256 and worker = :worker
         """,
         Map.of(
-            "result", outcome.result().toString(),
-            "noted", outcome.noted(),
+            "result", outcome.matchLevel().toString(),
+            "noted", outcome.passesWithNotes(),
             "weaker", outcome.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
-            "summary", cut(summary),
-            "unexplained", unexplained,
-            "report", report,
-            "rules", FindingType.VERSION,
-            "now", now(),
+            "summary", sanitizeSummary(summary),
+            "unexplained", quickCheckFailed,
+            "report", reportJson,
+            "rules", FindingType.RULES_VERSION,
+            "now", nowEpochSeconds(),
             "sha256", wheel.sha256(),
-            "worker", worker));
+            "worker", workerId));
   }
 
   /// What every database takes.
-  private static String cut(String text) {
+  private static String sanitizeSummary(String text) {
     return text.substring(0, Math.min(text.length(), 1000)).replace('\0', ' ');
   }
 
   /// Puts a wheel back into the queue.
-  public void later(WheelVerificationRow wheel, String worker, Duration pause, String why) {
-    requeue(wheel, worker, pause, why, 0);
+  public void retryLater(
+      WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
+    requeue(wheel, workerId, delay, reason, 0);
   }
 
   /// The same where the fault is not the wheel's, so that the attempt does not count.
-  void postpone(WheelVerificationRow wheel, String worker, Duration pause, String why) {
-    requeue(wheel, worker, pause, why, 1);
+  void postpone(WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
+    requeue(wheel, workerId, delay, reason, 1);
   }
 
   private void requeue(
-      WheelVerificationRow wheel, String worker, Duration pause, String why, int uncounted) {
-    long now = now();
-    long due = now + pause.toSeconds();
-    writing.update(
+      WheelVerificationRow wheel,
+      String workerId,
+      Duration delay,
+      String reason,
+      int attemptsToSubtract) {
+    long now = nowEpochSeconds();
+    long dueEpochSeconds = now + delay.toSeconds();
+    writer.update(
         """
         update wheel set state = 'queued', due = :due, summary = :why, changed = :now,
           worker = '', attempts = attempts - :uncounted
         where sha256 = :sha256 and worker = :worker
         """,
         Map.of(
-            "uncounted", uncounted,
-            "due", due,
-            "why", cut(why),
+            "uncounted", attemptsToSubtract,
+            "due", dueEpochSeconds,
+            "why", sanitizeSummary(reason),
             "now", now,
             "sha256", wheel.sha256(),
-            "worker", worker));
+            "worker", workerId));
   }
 
   /// What is kept of a wheel that was built here.
-  static byte[] content(Path file) {
+  static byte[] readWheelFile(Path file) {
     try {
-      if (Files.size(file) > LARGEST) {
+      if (Files.size(file) > MAX_STORED_WHEEL_BYTES) {
         throw AsamanException.badWheel(String.valueOf(file.getFileName()), "is too large to keep");
       }
       return Files.readAllBytes(file);
@@ -274,19 +289,27 @@ where state = 'done' and report not like '%"not-proven"%'
   }
 
   /// Keeps the wheel of a source distribution.
-  void built(WheelVerificationRow source, String worker, String filename, byte[] content) {
-    String sha256 = source.sha256();
-    writing.transaction(() -> {
-      int own =
-          writing.update(
+  void saveBuiltWheel(
+      WheelVerificationRow sdist, String workerId, String filename, byte[] content) {
+    String sha256 = sdist.sha256();
+    writer.runInTransaction(() -> {
+      int updatedRows =
+          writer.update(
               """
               update wheel set state = 'built', summary = '', rules = :rules, changed = :now, worker = ''
               where sha256 = :sha256 and worker = :worker
               """,
               Map.of(
-                  "rules", FindingType.VERSION, "now", now(), "sha256", sha256, "worker", worker));
-      if (own > 0) {
-        writing.update(
+                  "rules",
+                  FindingType.RULES_VERSION,
+                  "now",
+                  nowEpochSeconds(),
+                  "sha256",
+                  sha256,
+                  "worker",
+                  workerId));
+      if (updatedRows > 0) {
+        writer.update(
             """
             insert into built (source, project, filename, sha256, content)
             values (:source, :project, :filename, :sha256, :content)
@@ -294,8 +317,8 @@ where state = 'done' and report not like '%"not-proven"%'
               sha256 = excluded.sha256, content = excluded.content
             """,
             Map.of(
-                "source", source.sha256(),
-                "project", source.project(),
+                "source", sdist.sha256(),
+                "project", sdist.project(),
                 "filename", filename,
                 "sha256", Digest.of(content).hash(),
                 "content", content));
@@ -305,77 +328,77 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// A wheel that was built here.
   ///
-  /// @param source the hash of its source distribution
-  record Built(String source, String filename, String sha256, long size) {
+  /// @param sdistSha256 the hash of its source distribution
+  record LocallyBuiltWheel(String sdistSha256, String filename, String sha256, long size) {
     /// Stands for the address of such a wheel.
-    static final URI PLACE = URI.create("built:here");
+    static final URI PLACEHOLDER_URL = URI.create("built:here");
 
     /// As the index lists its source distribution.
-    DistributionFile listedLike(DistributionFile file) {
+    DistributionFile toDistributionFile(DistributionFile sdist) {
       return new DistributionFile(
           filename,
-          PLACE,
+          PLACEHOLDER_URL,
           List.of(Hash.sha256(sha256)),
-          file.uploadTime(),
+          sdist.uploadTime(),
           OptionalLong.of(size),
-          file.requiresPython(),
-          file.yanked(),
+          sdist.requiresPython(),
+          sdist.yanked(),
           /* provenance= */ Optional.empty(),
           /* metadataHash= */ Optional.empty());
     }
   }
 
   /// A source distribution whose wheel was built here.
-  public Optional<WheelVerificationRow> builtSource(String sha256) {
+  public Optional<WheelVerificationRow> findBuiltSdist(String sha256) {
     return select("sha256 = :sha256 and state = 'built'", Map.of("sha256", sha256)).stream()
         .findFirst();
   }
 
-  List<Built> builtOf(String project) {
-    return database.list(
+  List<LocallyBuiltWheel> findBuiltWheels(String project) {
+    return reader.queryList(
         """
         select source, filename, sha256, length(content) as size from built
         where project = :project
         """,
         Map.of("project", project),
         (row, _) ->
-            new Built(
+            new LocallyBuiltWheel(
                 row.getString("source"),
                 row.getString("filename"),
                 row.getString("sha256"),
                 row.getLong("size")));
   }
 
-  Optional<byte[]> content(String sha256) {
-    return database.first(
+  Optional<byte[]> findBuiltWheelContent(String sha256) {
+    return reader.queryFirst(
         "select content from built where sha256 = :sha256",
         Map.of("sha256", sha256),
         (row, _) -> row.getBytes("content"));
   }
 
   /// Gives back what a worker has not done.
-  void release(String worker) {
-    writing.update(
+  void releaseClaimedWheels(String workerId) {
+    writer.update(
         """
         update wheel set state = 'queued', attempts = attempts - 1, worker = ''
         where state = 'running' and worker = :worker
         """,
-        Map.of("worker", worker));
+        Map.of("worker", workerId));
   }
 
   /// Puts a wheel back into the queue that was taken out of it.
-  void resume(String sha256) {
-    boolean _ = change(QUEUE_AGAIN + " and state = 'cancelled'", sha256);
+  void requeueIfCancelled(String sha256) {
+    boolean _ = updateWheel(REQUEUE_SQL + " and state = 'cancelled'", sha256);
   }
 
   /// Puts a wheel that is done or cancelled into the queue once more.
-  boolean again(String sha256) {
-    return change(QUEUE_AGAIN + " and state in ('done', 'built', 'cancelled')", sha256);
+  boolean requeueIfFinished(String sha256) {
+    return updateWheel(REQUEUE_SQL + " and state in ('done', 'built', 'cancelled')", sha256);
   }
 
   /// Takes a wheel out of the queue; a build that runs goes on, and counts for nothing.
   boolean cancel(String sha256) {
-    return change(
+    return updateWheel(
         """
         update wheel set worker = '',
           state = case when result = '' then 'cancelled' else 'done' end
@@ -384,28 +407,28 @@ where state = 'done' and report not like '%"not-proven"%'
         sha256);
   }
 
-  private boolean change(String sql, String sha256) {
-    return writing.update(sql, Map.of("now", now(), "sha256", sha256)) > 0;
+  private boolean updateWheel(String sql, String sha256) {
+    return writer.update(sql, Map.of("now", nowEpochSeconds(), "sha256", sha256)) > 0;
   }
 
   /// Remembers the hash of a token, and no other.
-  public void setToken(String sha256) {
-    writing.transaction(() -> {
-      writing.update("delete from token", Map.of());
-      writing.update("insert into token (sha256) values (:sha256)", Map.of("sha256", sha256));
+  public void setTokenHash(String sha256) {
+    writer.runInTransaction(() -> {
+      writer.update("delete from token", Map.of());
+      writer.update("insert into token (sha256) values (:sha256)", Map.of("sha256", sha256));
     });
   }
 
-  boolean knowsToken(String sha256) {
-    return database.count(
+  boolean hasTokenHash(String sha256) {
+    return reader.queryCount(
             "select count(*) from token where sha256 = :sha256", Map.of("sha256", sha256))
         > 0;
   }
 
   /// How many wheels were done up to each day, and how many of them match: the latest days.
-  List<ServerHomePageModel.Day> days(int most) {
-    List<ServerHomePageModel.Day> days =
-        database.list(
+  List<ServerHomePageModel.DailyTotal> computeDailyTotals(int maxDays) {
+    List<ServerHomePageModel.DailyTotal> dailyCounts =
+        reader.queryList(
             """
             select changed / 86400 as day, count(*) as wheels,
               sum(case when result = 'match' then 1 else 0 end) as matching
@@ -413,120 +436,123 @@ where state = 'done' and report not like '%"not-proven"%'
             """,
             Map.of(),
             (row, _) ->
-                new ServerHomePageModel.Day(
+                new ServerHomePageModel.DailyTotal(
                     LocalDate.ofEpochDay(row.getLong("day")),
                     row.getLong("wheels"),
                     row.getLong("matching")));
-    List<ServerHomePageModel.Day> sums = new ArrayList<>();
-    long all = 0;
-    long matching = 0;
-    for (ServerHomePageModel.Day day : days) {
-      all += day.wheels();
-      matching += day.matching();
-      sums.add(new ServerHomePageModel.Day(day.day(), all, matching));
+    List<ServerHomePageModel.DailyTotal> runningTotals = new ArrayList<>();
+    long wheelCount = 0;
+    long matchingCount = 0;
+    for (ServerHomePageModel.DailyTotal day : dailyCounts) {
+      wheelCount += day.wheelCount();
+      matchingCount += day.matchingCount();
+      runningTotals.add(new ServerHomePageModel.DailyTotal(day.date(), wheelCount, matchingCount));
     }
-    return sums.subList(Math.max(0, sums.size() - most), sums.size());
+    return runningTotals.subList(Math.max(0, runningTotals.size() - maxDays), runningTotals.size());
   }
 
   /// Whether a wheel is worked on, or may be at once.
-  public boolean isWaiting(String sha256) {
-    return database.count(
+  public boolean isRunningOrDue(String sha256) {
+    return reader.queryCount(
             """
             select count(*) from wheel where sha256 = :sha256
               and (state = 'running' or (state = 'queued' and due <= :now))
             """,
-            Map.of("sha256", sha256, "now", now()))
+            Map.of("sha256", sha256, "now", nowEpochSeconds()))
         > 0;
   }
 
-  public List<WheelVerificationRow> of(String project) {
+  public List<WheelVerificationRow> findByProject(String project) {
     return select("project = :project", Map.of("project", project));
   }
 
   /// The latest changes first.
-  public List<WheelVerificationRow> latest(int most) {
+  public List<WheelVerificationRow> findRecentlyFinished(int limit) {
     return select(
         "state in ('done', 'built') order by changed desc, filename limit :most",
-        Map.of("most", most));
+        Map.of("most", limit));
   }
 
   /// Those with this result, the latest first.
-  public List<WheelVerificationRow> with(WheelMatchLevel result, int most) {
+  public List<WheelVerificationRow> findByResult(WheelMatchLevel result, int limit) {
     return select(
-        view.column() + " = :result order by changed desc, filename limit :most",
-        Map.of("result", result.toString(), "most", most));
+        resultMapper.resultColumnSql() + " = :result order by changed desc, filename limit :most",
+        Map.of("result", result.toString(), "most", limit));
   }
 
   /// Those that are not done, in the order of their turn.
-  public List<WheelVerificationRow> queue(int most) {
+  public List<WheelVerificationRow> findPending(int limit) {
     return select(
         "state in ('queued', 'running')"
             + " order by state desc, priority desc, due, changed, filename limit :most",
-        Map.of("most", most));
+        Map.of("most", limit));
   }
 
-  List<WheelVerificationRow> select(String condition, Map<String, ?> values) {
-    return database.list(
-        "select " + COLUMNS + " from wheel where " + condition, values, view::wheel);
+  List<WheelVerificationRow> select(String condition, Map<String, ?> parameters) {
+    return reader.queryList(
+        "select " + COLUMNS + " from wheel where " + condition, parameters, resultMapper::mapRow);
   }
 
   /// The names of known projects that contain a text.
-  public List<String> projects(String part, int most) {
-    return database.list(
+  public List<String> searchProjectNames(String substring, int limit) {
+    return reader.queryList(
         """
         select distinct project from wheel where project like :part escape '!'
         order by project limit :most
         """,
-        Map.of("part", "%" + part.replaceAll("([!%_])", "!$1") + "%", "most", most),
+        Map.of("part", "%" + substring.replaceAll("([!%_])", "!$1") + "%", "most", limit),
         (row, _) -> row.getString("project"));
   }
 
   /// All that was found out about a wheel, as JSON; empty if there is nothing.
-  public Optional<String> report(String sha256) {
-    return database.first(
+  public Optional<String> findReportJson(String sha256) {
+    return reader.queryFirst(
         "select result, report from wheel where sha256 = :sha256 and report <> ''",
         Map.of("sha256", sha256),
-        (row, _) -> view.report(row));
+        (row, _) -> resultMapper.readReport(row));
   }
 
-  ServerWheelResultQueries requested() {
+  ServerWheelResultQueries requestedWheelQueries() {
     return new ServerWheelResultQueries(this, true);
   }
 
-  ServerWheelResultQueries verifiedInAdvance() {
+  ServerWheelResultQueries unrequestedWheelQueries() {
     return new ServerWheelResultQueries(this, false);
   }
 
-  GitRepositoryCheckResultStore repositories() {
-    return new GitRepositoryCheckResultStore(writing);
+  GitRepositoryCheckResultStore repositoryResultStore() {
+    return new GitRepositoryCheckResultStore(writer);
   }
 
-  VerificationHistoryStore history() {
-    return new VerificationHistoryStore(database, view);
+  VerificationHistoryStore historyStore() {
+    return new VerificationHistoryStore(reader, resultMapper);
   }
 
   /// How many wheels came to each result.
-  public Map<WheelMatchLevel, Long> results() {
-    return results("result <> ''", Map.of());
+  public Map<WheelMatchLevel, Long> countByResult() {
+    return countByResult("result <> ''", Map.of());
   }
 
-  Map<WheelMatchLevel, Long> results(String condition, Map<String, ?> values) {
+  Map<WheelMatchLevel, Long> countByResult(String condition, Map<String, ?> parameters) {
     Map<WheelMatchLevel, Long> counts = new EnumMap<>(WheelMatchLevel.class);
-    database.list(
+    reader.queryList(
         "select result, count(*) as wheels from wheel where " + condition + " group by result",
-        values,
+        parameters,
         (row, _) ->
-            counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum));
+            counts.merge(
+                resultMapper.parseMatchLevel(row.getString("result")),
+                row.getLong("wheels"),
+                Long::sum));
     return counts;
   }
 
   /// How many wheels are not done.
-  public long waiting() {
-    return database.count(
+  public long countPending() {
+    return reader.queryCount(
         "select count(*) from wheel where state in ('queued', 'running')", Map.of());
   }
 
-  private static long now() {
+  private static long nowEpochSeconds() {
     return Instant.now().getEpochSecond();
   }
 }

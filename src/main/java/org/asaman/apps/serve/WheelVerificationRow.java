@@ -21,68 +21,68 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// @param attempts how often it was tried
 /// @param result empty until it was verified
 /// @param summary what differs, or why the last try came to nothing
-/// @param changed when it came to its state
-/// @param requested whether somebody listed, downloaded or queued it
-/// @param unexplained whether it could not be rebuilt, and the quick check found something
+/// @param changedAt when it came to its state
+/// @param isRequested whether somebody listed, downloaded or queued it
+/// @param quickCheckFailed whether it could not be rebuilt, and the quick check found something
 /// @param causes those that the policy reads
 public record WheelVerificationRow(
     String sha256,
     String project,
     String version,
     String filename,
-    State state,
+    JobState state,
     int attempts,
     Optional<WheelMatchLevel> result,
     String summary,
-    Instant changed,
-    boolean requested,
-    boolean unexplained,
-    boolean noted,
+    Instant changedAt,
+    boolean isRequested,
+    boolean quickCheckFailed,
+    boolean passesWithNotes,
     List<MismatchOrFailureCause> causes,
-    Optional<GitRepositoryCheckResult> repository) {
+    Optional<GitRepositoryCheckResult> repositoryResult) {
 
   /// The result, or where it is on its way to one.
-  public String word() {
+  public String statusLabel() {
     return result
-        .filter(_ -> state == State.DONE)
+        .filter(_ -> state == JobState.DONE)
         .map(WheelMatchLevel::toString)
         .orElse(state.toString());
   }
 
-  DistributionFileId artifact() {
+  DistributionFileId fileId() {
     return new DistributionFileId(project, version, filename, sha256);
   }
 
   /// As much of the result as the policy needs; empty until it was verified.
-  Optional<WheelVerificationResult> verified() {
+  Optional<WheelVerificationResult> toVerificationResult() {
     return result
-        .map(word ->
+        .map(matchLevel ->
             WheelVerificationResult.of(
-                artifact(),
-                word == WheelMatchLevel.UNKNOWN
+                fileId(),
+                matchLevel == WheelMatchLevel.UNKNOWN
                     ? new CheckNotRunResult(summary)
                     : new RebuildCheckResult(
-                        word, summary, false, noted, causes, List.of(), List.of())))
-        .map(wheel -> repository.map(wheel::withSource).orElse(wheel));
+                        matchLevel, summary, false, passesWithNotes, causes, List.of(), List.of())))
+        .map(wheel -> repositoryResult.map(wheel::withCommitComparison).orElse(wheel));
   }
 
   /// Whether there is a report.
   public boolean isDone() {
-    return state == State.DONE;
+    return state == JobState.DONE;
   }
 
   /// The day and the minute, in UTC.
-  public String when() {
-    return changed.toString().substring(0, 16).replace('T', ' ');
+  public String formatChangedAt() {
+    return changedAt.toString().substring(0, 16).replace('T', ' ');
   }
 
   /// Whether a wheel must be built of it first.
-  boolean isSource() {
+  boolean isSdist() {
     return !filename.endsWith(".whl");
   }
 
   /// Where a wheel is on its way.
-  public enum State {
+  public enum JobState {
     QUEUED,
     RUNNING,
     /// It was verified.
@@ -98,31 +98,31 @@ public record WheelVerificationRow(
   }
 
   /// Gives its hash to a file of its name for which the index states none. Downloads must have it.
-  public DistributionFile withHash(DistributionFile file) {
+  public DistributionFile addHashIfMissing(DistributionFile file) {
     return file.sha256().isEmpty() && file.filename().equals(filename)
         ? file.withHash(Hash.sha256(sha256))
         : file;
   }
 
   /// The summary, and what the comparison with the repository found.
-  public String why() {
+  public String formatDetails() {
     return Stream.concat(
             Stream.of(summary),
-            repository
-                .map(outcome ->
-                    outcome.word()
+            repositoryResult
+                .map(checkResult ->
+                    checkResult.label()
                         + ": "
-                        + (outcome.status() == GitRepositoryCheckResult.Status.VERIFIED
-                            ? outcome.source().orElseThrow().repository()
-                            : outcome.summary()))
+                        + (checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED
+                            ? checkResult.source().orElseThrow().repositoryUrl()
+                            : checkResult.summary()))
                 .stream())
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining("; "));
   }
 
   /// The comparison with the repository, if it did not verify the release.
-  Optional<GitRepositoryCheckResult> unverified() {
-    return repository.filter(
-        outcome -> outcome.status() != GitRepositoryCheckResult.Status.VERIFIED);
+  Optional<GitRepositoryCheckResult> failedRepositoryCheck() {
+    return repositoryResult.filter(
+        checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED);
   }
 }

@@ -7,37 +7,37 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param digest of the content; of a link, of its target
 /// @param flags what the headers carry that no reader needs
-/// @param packing how the content is packed, empty in a tar archive
+/// @param compression how the content is packed, empty in a tar archive
 record ArchiveMemberAttributes(
-    Type type,
+    MemberType type,
     Digest digest,
     boolean executable,
-    String target,
-    String time,
+    String linkTarget,
+    String modifiedTime,
     String mode,
     String owner,
     String flags,
-    String packing) {
+    String compression) {
 
-  enum Type {
+  enum MemberType {
     FILE,
     FOLDER,
     LINK
   }
 
-  boolean folder() {
-    return type == Type.FOLDER;
+  boolean isDirectory() {
+    return type == MemberType.FOLDER;
   }
 
-  boolean sameAs(ArchiveMemberAttributes other) {
+  boolean isEquivalentTo(ArchiveMemberAttributes other) {
     return type == other.type && digest.equals(other.digest) && executable == other.executable;
   }
 
-  String words() {
+  String describe() {
     return switch (type) {
       case FILE -> "a file of " + digest.size() + " bytes";
       case FOLDER -> "a folder";
-      case LINK -> "a link to " + target;
+      case LINK -> "a link to " + linkTarget;
     };
   }
 }

@@ -11,104 +11,124 @@ import org.jspecify.annotations.Nullable;
 
 /// Two opened archives, outer or nested.
 ///
-/// @param name the path of the nested archive, empty for the outer one
+/// @param nestedPath the path of the nested archive, empty for the outer one
 record ArchiveMemberListComparer(
     DiffableArchive left,
     DiffableArchive right,
-    String name,
-    int depth,
-    FileContentComparer explainer) {
+    String nestedPath,
+    int nestingDepth,
+    FileContentComparer contentComparer) {
 
   /// Tells all differences, those of the archives first, and says how alike they are.
-  ArchiveSimilarityLevel compare(boolean wheels) {
-    new ArchiveMetadataComparer(left, right, name, explainer.budget()).tell();
-    Map<String, ArchiveMemberAttributes> lefts = left.members;
-    Map<String, ArchiveMemberAttributes> rights = right.members;
-    Set<String> differing = new TreeSet<>(lefts.keySet());
-    differing.addAll(rights.keySet());
-    differing.removeIf(path -> holdTheSame(lefts.get(path), rights.get(path)));
-    for (String path : differing) {
-      member(path, lefts.get(path), rights.get(path), differing);
+  ArchiveSimilarityLevel compare(boolean areWheels) {
+    new ArchiveMetadataComparer(left, right, nestedPath, contentComparer.collector())
+        .reportDifferences();
+    Map<String, ArchiveMemberAttributes> leftMembers = left.members;
+    Map<String, ArchiveMemberAttributes> rightMembers = right.members;
+    Set<String> differingPaths = new TreeSet<>(leftMembers.keySet());
+    differingPaths.addAll(rightMembers.keySet());
+    differingPaths.removeIf(path -> areEquivalent(leftMembers.get(path), rightMembers.get(path)));
+    for (String path : differingPaths) {
+      compareMember(path, leftMembers.get(path), rightMembers.get(path), differingPaths);
     }
-    return likeness(differing, wheels);
+    return classifySimilarity(differingPaths, areWheels);
   }
 
   /// A folder that has a member of its own in one archive alone makes no difference.
-  private static boolean holdTheSame(
+  private static boolean areEquivalent(
       @Nullable ArchiveMemberAttributes left, @Nullable ArchiveMemberAttributes right) {
     if (left != null && right != null) {
-      return left.sameAs(right);
+      return left.isEquivalentTo(right);
     }
-    return (left == null || left.folder()) && (right == null || right.folder());
+    return (left == null || left.isDirectory()) && (right == null || right.isDirectory());
   }
 
-  private void member(
+  private void compareMember(
       String path,
       @Nullable ArchiveMemberAttributes leftMember,
       @Nullable ArchiveMemberAttributes rightMember,
-      Set<String> differing) {
+      Set<String> differingPaths) {
     if (leftMember == null || rightMember == null) {
-      tell(path, leftMember == null ? "only right" : "only left", leftMember, rightMember);
+      reportDifference(
+          path, leftMember == null ? "only right" : "only left", leftMember, rightMember);
     } else if (leftMember.type() != rightMember.type()) {
-      tell(path, "type", leftMember, rightMember);
-    } else if (leftMember.type() == ArchiveMemberAttributes.Type.LINK) {
-      tell(path, "target", leftMember, rightMember);
+      reportDifference(path, "type", leftMember, rightMember);
+    } else if (leftMember.type() == ArchiveMemberAttributes.MemberType.LINK) {
+      reportDifference(path, "target", leftMember, rightMember);
     } else if (!leftMember.digest().equals(rightMember.digest())) {
-      content(path, leftMember.digest(), rightMember.digest(), differing);
+      compareContent(path, leftMember.digest(), rightMember.digest(), differingPaths);
     }
   }
 
-  private void tell(
+  private void reportDifference(
       String path,
-      String place,
+      String location,
       @Nullable ArchiveMemberAttributes leftMember,
       @Nullable ArchiveMemberAttributes rightMember) {
-    String leftWords = leftMember == null ? "" : leftMember.words();
-    String rightWords = rightMember == null ? "" : rightMember.words();
-    tell(path, ArchiveDifference.Kind.MEMBER, place, leftWords, rightWords);
+    String leftDescription = leftMember == null ? "" : leftMember.describe();
+    String rightDescription = rightMember == null ? "" : rightMember.describe();
+    reportDifference(
+        path, ArchiveDifference.Kind.MEMBER, location, leftDescription, rightDescription);
   }
 
-  private void tell(
-      String path, ArchiveDifference.Kind kind, String place, String leftWords, String rightWords) {
-    explainer
-        .budget()
-        .add(DifferenceSnippets.difference(told(path), kind, place, leftWords, rightWords));
+  private void reportDifference(
+      String path,
+      ArchiveDifference.Kind kind,
+      String location,
+      String leftDescription,
+      String rightDescription) {
+    contentComparer
+        .collector()
+        .add(
+            DifferenceSnippets.createDifference(
+                toDisplayPath(path), kind, location, leftDescription, rightDescription));
   }
 
-  private void content(String path, Digest leftDigest, Digest rightDigest, Set<String> differing) {
-    BoundedDifferenceCollector budget = explainer.budget();
-    if (budget.full()
-        || Math.max(leftDigest.size(), rightDigest.size()) > DiffableArchive.MOST_BYTES) {
-      tell(path, ArchiveDifference.Kind.BINARY, "content", words(leftDigest), words(rightDigest));
+  private void compareContent(
+      String path, Digest leftDigest, Digest rightDigest, Set<String> differingPaths) {
+    BoundedDifferenceCollector collector = contentComparer.collector();
+    if (collector.isFull()
+        || Math.max(leftDigest.size(), rightDigest.size()) > DiffableArchive.MAX_MEMBER_BYTES) {
+      reportDifference(
+          path,
+          ArchiveDifference.Kind.BINARY,
+          "content",
+          formatSizeAndHash(leftDigest),
+          formatSizeAndHash(rightDigest));
       return;
     }
     byte[] leftBytes = left.read(path);
     byte[] rightBytes = right.read(path);
-    if (FileNameClassifier.isRecord(path)) {
-      WheelRecordFileComparer.compare(told(path), leftBytes, rightBytes, differing)
-          .forEach(budget::add);
+    if (FileNameClassifier.isRecordFile(path)) {
+      WheelRecordFileComparer.compare(toDisplayPath(path), leftBytes, rightBytes, differingPaths)
+          .forEach(collector::add);
     } else {
-      explainer.explain(told(path), path, leftBytes, rightBytes, depth);
+      contentComparer.reportDifferences(
+          toDisplayPath(path), path, leftBytes, rightBytes, nestingDepth);
     }
   }
 
-  private static String words(Digest digest) {
+  private static String formatSizeAndHash(Digest digest) {
     return digest.size() + " bytes, SHA-256 " + digest.hash();
   }
 
-  private String told(String path) {
-    return DisplayTextSanitizer.escape(name.isEmpty() ? path : name + "!/" + path);
+  private String toDisplayPath(String path) {
+    return DisplayTextSanitizer.escape(nestedPath.isEmpty() ? path : nestedPath + "!/" + path);
   }
 
-  private static ArchiveSimilarityLevel likeness(Set<String> differing, boolean wheels) {
+  private static ArchiveSimilarityLevel classifySimilarity(
+      Set<String> differingPaths, boolean areWheels) {
     // Canonical writing makes RECORD anew and leaves out what signs it.
-    String written = FileNameClassifier.DIST_INFO + "RECORD(\\.jws|\\.p7s)?";
-    String about = wheels ? FileNameClassifier.DIST_INFO + ".*" : ".*\\.egg-info/.*|[^/]*/PKG-INFO";
-    List<String> counted =
-        differing.stream().filter(path -> !(wheels && path.matches(written))).toList();
-    return counted.isEmpty()
+    String recordFileRegex = FileNameClassifier.DIST_INFO_REGEX + "RECORD(\\.jws|\\.p7s)?";
+    String metadataPathRegex =
+        areWheels ? FileNameClassifier.DIST_INFO_REGEX + ".*" : ".*\\.egg-info/.*|[^/]*/PKG-INFO";
+    List<String> significantPaths =
+        differingPaths.stream()
+            .filter(path -> !(areWheels && path.matches(recordFileRegex)))
+            .toList();
+    return significantPaths.isEmpty()
         ? ArchiveSimilarityLevel.EQUIVALENT
-        : counted.stream().allMatch(path -> path.matches(about))
+        : significantPaths.stream().allMatch(path -> path.matches(metadataPathRegex))
             ? ArchiveSimilarityLevel.METADATA_ONLY
             : ArchiveSimilarityLevel.DIFFERENT;
   }

@@ -9,111 +9,136 @@ import org.asaman.formats.buildrecord.BuildRecord;
 
 /// The inputs of a build as its record names them, each with a text that can be compared.
 public final class BuildRecordInputComparer {
-  private static final int MOST_DIFFERENCES = 1000;
+  private static final int MAX_DIFFERENCES = 1000;
 
-  private static final String ON_WINDOWS =
+  private static final String WINDOWS_DESCRIPTION =
       "Windows: names ignore case, and tools that are not Python lose executable bits";
 
-  private record Key(BuildDifferenceCause input, String what) {}
+  private record InputKey(BuildDifferenceCause category, String name) {}
 
   /// What there may be several of is in one text.
-  private final SortedMap<Key, String> inputs =
-      new TreeMap<>(Comparator.comparing(Key::input).thenComparing(Key::what));
+  private final SortedMap<InputKey, String> inputs =
+      new TreeMap<>(Comparator.comparing(InputKey::category).thenComparing(InputKey::name));
 
   private BuildRecordInputComparer(BuildRecord record) {
-    BuildRecord.Inputs all = record.inputs();
-    put(BuildDifferenceCause.INTERPRETER, "implementation", all.python().implementation());
-    put(BuildDifferenceCause.INTERPRETER, "version", all.python().version());
-    put(BuildDifferenceCause.INTERPRETER, "fingerprint", record.run().interpreter());
-    put(
+    BuildRecord.Inputs recordedInputs = record.inputs();
+    addInput(
+        BuildDifferenceCause.INTERPRETER,
+        "implementation",
+        recordedInputs.python().implementation());
+    addInput(BuildDifferenceCause.INTERPRETER, "version", recordedInputs.python().version());
+    addInput(BuildDifferenceCause.INTERPRETER, "fingerprint", record.run().interpreter());
+    addInput(
         BuildDifferenceCause.INTERPRETER,
         "system",
-        record.run().platform().startsWith("win") ? ON_WINDOWS : "");
-    all.toolchain().forEach(this::toolchain);
-    all.pinnedToolchain()
-        .ifPresent(pinned -> {
-          put(BuildDifferenceCause.TOOLCHAIN, "pinned", pinned.spec());
-          pinned.packages().forEach(one -> named(BuildDifferenceCause.TOOLCHAIN, "", one));
+        record.run().platform().startsWith("win") ? WINDOWS_DESCRIPTION : "");
+    recordedInputs.toolchain().forEach(this::addToolchainLine);
+    recordedInputs
+        .pinnedToolchain()
+        .ifPresent(pinnedToolchain -> {
+          addInput(BuildDifferenceCause.TOOLCHAIN, "pinned", pinnedToolchain.spec());
+          pinnedToolchain
+              .packages()
+              .forEach(
+                  packageLine -> addPackageLine(BuildDifferenceCause.TOOLCHAIN, "", packageLine));
         });
-    all.root()
+    recordedInputs
+        .root()
         .ifPresent(root -> {
-          put(BuildDifferenceCause.TOOLCHAIN, "root", root.digest());
-          root.packages().forEach(one -> named(BuildDifferenceCause.SYSTEM_PACKAGE, "", one));
+          addInput(BuildDifferenceCause.TOOLCHAIN, "root", root.digest());
+          root.packages()
+              .forEach(packageLine ->
+                  addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", packageLine));
         });
-    for (BuildRecord.Requirement one : all.buildRequirements()) {
-      String what = one.version() + " " + one.filename() + " " + one.sha256();
-      put(BuildDifferenceCause.BUILD_REQUIREMENT, one.name(), what);
+    for (BuildRecord.Requirement requirement : recordedInputs.buildRequirements()) {
+      String description =
+          requirement.version() + " " + requirement.filename() + " " + requirement.sha256();
+      addInput(BuildDifferenceCause.BUILD_REQUIREMENT, requirement.name(), description);
     }
-    all.crates().forEach(crate -> named(BuildDifferenceCause.BUILD_REQUIREMENT, "crate ", crate));
-    put(BuildDifferenceCause.SOURCE, "sdist", all.sdist().sha256());
-    BuildRecord.BuildSystem system = all.buildSystem();
-    put(BuildDifferenceCause.SOURCE, "build-backend", system.buildBackend());
-    put(BuildDifferenceCause.SOURCE, "backend-path", String.join(", ", system.backendPath()));
-    put(BuildDifferenceCause.SOURCE, "requires", String.join(", ", system.requires()));
-    put(
+    recordedInputs
+        .crates()
+        .forEach(crate -> addPackageLine(BuildDifferenceCause.BUILD_REQUIREMENT, "crate ", crate));
+    addInput(BuildDifferenceCause.SOURCE, "sdist", recordedInputs.sdist().sha256());
+    BuildRecord.BuildSystem buildSystem = recordedInputs.buildSystem();
+    addInput(BuildDifferenceCause.SOURCE, "build-backend", buildSystem.buildBackend());
+    addInput(
+        BuildDifferenceCause.SOURCE, "backend-path", String.join(", ", buildSystem.backendPath()));
+    addInput(BuildDifferenceCause.SOURCE, "requires", String.join(", ", buildSystem.requires()));
+    addInput(
         BuildDifferenceCause.SOURCE,
         "dynamic-requires",
-        String.join(", ", system.dynamicRequires()));
-    system
+        String.join(", ", buildSystem.dynamicRequires()));
+    buildSystem
         .configSettings()
         .forEach((name, values) ->
-            put(BuildDifferenceCause.SOURCE, "config-settings " + name, String.join(", ", values)));
-    put(BuildDifferenceCause.SOURCE, "settings", String.join("; ", system.settings()));
-    put(BuildDifferenceCause.SOURCE, "network", all.network() ? "allowed" : "");
-    put(BuildDifferenceCause.SOURCE, "source-date-epoch", Long.toString(all.sourceDateEpoch()));
-    all.environment()
-        .forEach((name, value) -> put(BuildDifferenceCause.SOURCE, "environment " + name, value));
-    all.repair().ifPresent(this::repair);
+            addInput(
+                BuildDifferenceCause.SOURCE, "config-settings " + name, String.join(", ", values)));
+    addInput(BuildDifferenceCause.SOURCE, "settings", String.join("; ", buildSystem.settings()));
+    addInput(BuildDifferenceCause.SOURCE, "network", recordedInputs.network() ? "allowed" : "");
+    addInput(
+        BuildDifferenceCause.SOURCE,
+        "source-date-epoch",
+        Long.toString(recordedInputs.sourceDateEpoch()));
+    recordedInputs
+        .environment()
+        .forEach(
+            (name, value) -> addInput(BuildDifferenceCause.SOURCE, "environment " + name, value));
+    recordedInputs.repair().ifPresent(this::addRepairInputs);
   }
 
   /// Lines such as `cc: …`; a tool may have several, a package has one of its own.
-  private void toolchain(String line) {
-    String[] tool = line.split(": ", 2);
-    String said = tool.length > 1 ? tool[1].strip() : "";
-    if (tool[0].equals("packages")) {
-      named(BuildDifferenceCause.SYSTEM_PACKAGE, "", said);
+  private void addToolchainLine(String line) {
+    String[] nameAndValue = line.split(": ", 2);
+    String value = nameAndValue.length > 1 ? nameAndValue[1].strip() : "";
+    if (nameAndValue[0].equals("packages")) {
+      addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", value);
     } else {
-      put(BuildDifferenceCause.TOOLCHAIN, tool[0], said);
+      addInput(BuildDifferenceCause.TOOLCHAIN, nameAndValue[0], value);
     }
   }
 
-  private void named(BuildDifferenceCause input, String prefix, String line) {
-    String[] words = line.split(" ", 2);
-    put(input, prefix + words[0], words[words.length - 1]);
+  private void addPackageLine(BuildDifferenceCause category, String prefix, String line) {
+    String[] nameAndValue = line.split(" ", 2);
+    addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
   }
 
   /// What repaired the wheel, and the libraries of the system that it got.
-  private void repair(BuildRecord.Repair repair) {
-    for (BuildRecord.Requirement tool : repair.tools()) {
-      put(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());
+  private void addRepairInputs(BuildRecord.Repair addRepairInputs) {
+    for (BuildRecord.Requirement tool : addRepairInputs.tools()) {
+      addInput(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());
     }
-    for (BuildRecord.Graft graft : repair.grafted()) {
-      String name = graft.owner().map(BuildRecord.Owner::name).orElse(graft.path());
-      String version = graft.owner().map(owner -> owner.version() + " ").orElse("");
-      put(BuildDifferenceCause.SYSTEM_PACKAGE, name, version + graft.sha256());
+    for (BuildRecord.Graft bundledLibrary : addRepairInputs.grafted()) {
+      String name =
+          bundledLibrary.owner().map(BuildRecord.Owner::name).orElse(bundledLibrary.path());
+      String version = bundledLibrary.owner().map(owner -> owner.version() + " ").orElse("");
+      addInput(BuildDifferenceCause.SYSTEM_PACKAGE, name, version + bundledLibrary.sha256());
     }
-    put(BuildDifferenceCause.SOURCE, "repair asked", repair.asked().orElse(""));
-    put(BuildDifferenceCause.SOURCE, "repair strip", Boolean.toString(repair.strip()));
+    addInput(BuildDifferenceCause.SOURCE, "repair asked", addRepairInputs.asked().orElse(""));
+    addInput(
+        BuildDifferenceCause.SOURCE, "repair strip", Boolean.toString(addRepairInputs.strip()));
   }
 
-  private void put(BuildDifferenceCause input, String name, String value) {
-    inputs.merge(new Key(input, name), value, (one, other) -> one + "; " + other);
+  private void addInput(BuildDifferenceCause category, String name, String value) {
+    inputs.merge(
+        new InputKey(category, name), value, (oldValue, newValue) -> oldValue + "; " + newValue);
   }
 
   /// The inputs in which two builds differ, sorted by kind and name.
-  public static List<BuildInputDifference> between(BuildRecord left, BuildRecord right) {
-    SortedMap<Key, String> lefts = new BuildRecordInputComparer(left).inputs;
-    SortedMap<Key, String> rights = new BuildRecordInputComparer(right).inputs;
-    SortedMap<Key, String> all = new TreeMap<>(lefts);
-    all.putAll(rights);
+  public static List<BuildInputDifference> findDifferences(BuildRecord left, BuildRecord right) {
+    SortedMap<InputKey, String> leftInputs = new BuildRecordInputComparer(left).inputs;
+    SortedMap<InputKey, String> rightInputs = new BuildRecordInputComparer(right).inputs;
+    SortedMap<InputKey, String> allInputs = new TreeMap<>(leftInputs);
+    allInputs.putAll(rightInputs);
     List<BuildInputDifference> differences = new ArrayList<>();
-    for (Key key : all.keySet()) {
-      String leftText = lefts.getOrDefault(key, "");
-      String rightText = rights.getOrDefault(key, "");
-      if (!leftText.equals(rightText) && differences.size() < MOST_DIFFERENCES) {
-        DifferenceSnippets shown = DifferenceSnippets.of(leftText, rightText);
-        String what = DifferenceSnippets.text(key.what());
-        differences.add(new BuildInputDifference(key.input(), what, shown.left(), shown.right()));
+    for (InputKey key : allInputs.keySet()) {
+      String leftText = leftInputs.getOrDefault(key, "");
+      String rightText = rightInputs.getOrDefault(key, "");
+      if (!leftText.equals(rightText) && differences.size() < MAX_DIFFERENCES) {
+        DifferenceSnippets snippets = DifferenceSnippets.of(leftText, rightText);
+        String displayName = DifferenceSnippets.abbreviate(key.name());
+        differences.add(
+            new BuildInputDifference(
+                key.category(), displayName, snippets.left(), snippets.right()));
       }
     }
     return differences;

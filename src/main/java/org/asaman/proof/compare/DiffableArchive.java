@@ -14,7 +14,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 abstract sealed class DiffableArchive implements AutoCloseable
     permits DiffableZipArchive, DiffableTarArchive {
   /// Larger members are not looked into.
-  static final int MOST_BYTES = 64 << 20;
+  static final int MAX_MEMBER_BYTES = 64 << 20;
 
   final Path file;
 
@@ -22,7 +22,7 @@ abstract sealed class DiffableArchive implements AutoCloseable
   final String format;
 
   /// What the header of the gzip stream around the archive says, if there is one.
-  List<String> header = List.of();
+  List<String> gzipHeaderFields = List.of();
 
   /// The members by their paths, in the archive's order.
   final Map<String, ArchiveMemberAttributes> members = new LinkedHashMap<>();
@@ -45,15 +45,15 @@ abstract sealed class DiffableArchive implements AutoCloseable
     return Objects.requireNonNull(members.get(path));
   }
 
-  /// The content of a file of [#MOST_BYTES] at most.
+  /// The content of a file of [#MAX_MEMBER_BYTES] at most.
   byte[] read(String path) {
-    return ExceptionTranslator.read(file, () -> bytes(path));
+    return ExceptionTranslator.read(file, () -> readMemberBytes(path));
   }
 
-  abstract byte[] bytes(String path) throws IOException;
+  abstract byte[] readMemberBytes(String path) throws IOException;
 
   /// The digest of a member's content as it is packed.
-  Digest packed(String path) {
+  Digest hashCompressedContent(String path) {
     return member(path).digest();
   }
 

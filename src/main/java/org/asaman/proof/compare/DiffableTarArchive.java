@@ -23,14 +23,14 @@ import org.asaman.formats.digest.Digest;
 /// A tar archive, packed or not.
 final class DiffableTarArchive extends DiffableArchive implements ArchiveMemberSink {
   /// The contents of all files, one after the other, and where each begins.
-  private final FileChannel contents;
+  private final FileChannel contentFile;
 
-  private final Map<String, Long> beginnings = new HashMap<>();
-  private TarMemberMetadata facts = TarMemberMetadata.EMPTY;
+  private final Map<String, Long> contentOffsets = new HashMap<>();
+  private TarMemberMetadata currentMetadata = TarMemberMetadata.EMPTY;
 
   DiffableTarArchive(Path file, ArchiveLimits limits) throws IOException {
-    super(file, format(file));
-    contents =
+    super(file, detectFormat(file));
+    contentFile =
         FileChannel.open(
             Files.createTempFile("asaman-", ""),
             StandardOpenOption.READ,
@@ -45,58 +45,64 @@ final class DiffableTarArchive extends DiffableArchive implements ArchiveMemberS
       if (format.equals("tar.gz")) {
         try (StrictGzipInputStream in =
             new StrictGzipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-          header = in.headerFields();
+          gzipHeaderFields = in.headerFields();
         }
       }
     } catch (IOException | RuntimeException e) {
-      contents.close();
+      contentFile.close();
       throw e;
     }
   }
 
-  private static String format(Path file) {
-    String suffix = FileNameClassifier.tarSuffix(String.valueOf(file.getFileName())).orElse(".tar");
+  private static String detectFormat(Path file) {
+    String suffix =
+        FileNameClassifier.findTarSuffix(String.valueOf(file.getFileName())).orElse(".tar");
     return suffix.equals(".tgz") ? "tar.gz" : suffix.substring(1);
   }
 
   @Override
-  byte[] bytes(String path) throws IOException {
-    contents.position(Objects.requireNonNull(beginnings.get(path)));
-    return Channels.newInputStream(contents).readNBytes((int) member(path).digest().size());
+  byte[] readMemberBytes(String path) throws IOException {
+    contentFile.position(Objects.requireNonNull(contentOffsets.get(path)));
+    return Channels.newInputStream(contentFile).readNBytes((int) member(path).digest().size());
   }
 
   @Override
   public void directory(String path) {
-    add(path, ArchiveMemberAttributes.Type.FOLDER, Digest.ofUtf8(""), false, "");
+    addMember(path, ArchiveMemberAttributes.MemberType.FOLDER, Digest.ofUtf8(""), false, "");
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    beginnings.put(path, contents.position());
-    Digest digest = Digest.copyAndHash(content, Channels.newOutputStream(contents));
-    add(path, ArchiveMemberAttributes.Type.FILE, digest, executable, "");
+    contentOffsets.put(path, contentFile.position());
+    Digest digest = Digest.copyAndHash(content, Channels.newOutputStream(contentFile));
+    addMember(path, ArchiveMemberAttributes.MemberType.FILE, digest, executable, "");
   }
 
   @Override
   public void symlink(String path, String target) {
-    add(path, ArchiveMemberAttributes.Type.LINK, Digest.ofUtf8(target), false, target);
+    addMember(path, ArchiveMemberAttributes.MemberType.LINK, Digest.ofUtf8(target), false, target);
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    ArchiveMemberAttributes other = member(existing);
-    beginnings.put(path, Objects.requireNonNull(beginnings.get(existing)));
-    add(path, ArchiveMemberAttributes.Type.FILE, other.digest(), other.executable(), "");
+  public void hardLink(String path, String targetPath) {
+    ArchiveMemberAttributes targetMember = member(targetPath);
+    contentOffsets.put(path, Objects.requireNonNull(contentOffsets.get(targetPath)));
+    addMember(
+        path,
+        ArchiveMemberAttributes.MemberType.FILE,
+        targetMember.digest(),
+        targetMember.executable(),
+        "");
   }
 
   @Override
-  public void tarMetadata(String path, TarMemberMetadata told) {
-    facts = told;
+  public void tarMetadata(String path, TarMemberMetadata metadata) {
+    currentMetadata = metadata;
   }
 
-  private void add(
+  private void addMember(
       String path,
-      ArchiveMemberAttributes.Type type,
+      ArchiveMemberAttributes.MemberType type,
       Digest digest,
       boolean executable,
       String target) {
@@ -107,15 +113,21 @@ final class DiffableTarArchive extends DiffableArchive implements ArchiveMemberS
             digest,
             executable,
             target,
-            facts.mtime(),
-            String.format(Locale.ROOT, "%06o", facts.mode()),
-            facts.uid() + ":" + facts.gid() + " " + facts.userName() + ":" + facts.groupName(),
-            facts.headerFormat(),
+            currentMetadata.mtime(),
+            String.format(Locale.ROOT, "%06o", currentMetadata.mode()),
+            currentMetadata.uid()
+                + ":"
+                + currentMetadata.gid()
+                + " "
+                + currentMetadata.userName()
+                + ":"
+                + currentMetadata.groupName(),
+            currentMetadata.headerFormat(),
             ""));
   }
 
   @Override
   public void close() {
-    Uncheck.run(contents::close);
+    Uncheck.run(contentFile::close);
   }
 }

@@ -1,7 +1,5 @@
 package org.asaman.proof.compare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,11 +20,11 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A zip archive, such as a wheel.
 final class DiffableZipArchive extends DiffableArchive {
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
-  private static final int UTF_8 = 1 << 11;
-  private static final int MOST_TARGET = 4096;
+  private static final int UTF_8_FLAG = 1 << 11;
+  private static final int MAX_LINK_TARGET_BYTES = 4096;
 
   private final ZipArchive archive;
   private final Map<String, ZipMember> entries = new HashMap<>();
@@ -37,7 +35,7 @@ final class DiffableZipArchive extends DiffableArchive {
     try {
       for (ZipMember entry : archive.members()) {
         entries.put(entry.name(), entry);
-        members.put(entry.name(), member(entry));
+        members.put(entry.name(), readAttributes(entry));
       }
     } catch (IOException | RuntimeException e) {
       archive.close();
@@ -45,55 +43,57 @@ final class DiffableZipArchive extends DiffableArchive {
     }
   }
 
-  private ArchiveMemberAttributes member(ZipMember entry) throws IOException {
+  private ArchiveMemberAttributes readAttributes(ZipMember entry) throws IOException {
     return new ArchiveMemberAttributes(
         entry.isDirectory()
-            ? ArchiveMemberAttributes.Type.FOLDER
+            ? ArchiveMemberAttributes.MemberType.FOLDER
             : entry.isSymlink()
-                ? ArchiveMemberAttributes.Type.LINK
-                : ArchiveMemberAttributes.Type.FILE,
-        digest(archive.read(entry)),
+                ? ArchiveMemberAttributes.MemberType.LINK
+                : ArchiveMemberAttributes.MemberType.FILE,
+        hashStream(archive.read(entry)),
         entry.isExecutable(),
-        entry.isSymlink() ? new String(bytes(entry, MOST_TARGET), StandardCharsets.UTF_8) : "",
-        TIME.format(entry.modifiedTime()),
+        entry.isSymlink()
+            ? new String(readEntry(entry, MAX_LINK_TARGET_BYTES), StandardCharsets.UTF_8)
+            : "",
+        TIME_FORMAT.format(entry.modifiedTime()),
         String.format(Locale.ROOT, "%06o", entry.unixMode()),
         "",
-        flags(entry),
+        describeFlags(entry),
         (entry.method() == 0 ? "stored" : "deflated") + ", " + entry.compressedSize() + " bytes");
   }
 
-  private Digest digest(InputStream content) {
+  private Digest hashStream(InputStream content) {
     return ExceptionTranslator.read(
         file, () -> content, in -> Digest.copyAndHash(in, OutputStream.nullOutputStream()));
   }
 
-  private byte[] bytes(ZipMember entry, int most) throws IOException {
+  private byte[] readEntry(ZipMember entry, int maxBytes) throws IOException {
     try (InputStream in = archive.read(entry)) {
-      return in.readNBytes(most);
+      return in.readNBytes(maxBytes);
     }
   }
 
-  private static String flags(ZipMember entry) {
-    int level = entry.flags() & 6;
+  private static String describeFlags(ZipMember entry) {
+    int compressionLevelBits = entry.flags() & 6;
     String flags =
         Stream.of(
                 entry.hasExtraFields() ? "extra fields" : "",
                 entry.hasDataDescriptor() ? "data descriptor" : "",
-                (entry.flags() & UTF_8) != 0 ? "UTF-8 flag" : "",
-                level != 0 ? "level bits " + level : "")
+                (entry.flags() & UTF_8_FLAG) != 0 ? "UTF-8 flag" : "",
+                compressionLevelBits != 0 ? "level bits " + compressionLevelBits : "")
             .filter(flag -> !flag.isEmpty())
             .collect(Collectors.joining(", "));
     return flags.isEmpty() ? "none" : flags;
   }
 
   @Override
-  byte[] bytes(String path) throws IOException {
-    return bytes(Objects.requireNonNull(entries.get(path)), MOST_BYTES);
+  byte[] readMemberBytes(String path) throws IOException {
+    return readEntry(Objects.requireNonNull(entries.get(path)), MAX_MEMBER_BYTES);
   }
 
   @Override
-  Digest packed(String path) {
-    return digest(archive.readCompressed(Objects.requireNonNull(entries.get(path))));
+  Digest hashCompressedContent(String path) {
+    return hashStream(archive.readCompressed(Objects.requireNonNull(entries.get(path))));
   }
 
   @Override

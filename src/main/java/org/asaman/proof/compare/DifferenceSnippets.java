@@ -9,63 +9,72 @@ import org.asaman.proof.model.ArchiveDifference;
 /// Short printable forms of what archives hold.
 record DifferenceSnippets(String left, String right) {
   /// The longest text of one side.
-  static final int MOST_CHARS = 200;
+  static final int MAX_CHARS = 200;
 
   /// As much of a text is kept before the first difference.
-  private static final int BEFORE = 60;
+  private static final int LEADING_CONTEXT_CHARS = 60;
 
-  private static final int MOST_HEX = 16;
+  private static final int MAX_HEX_BYTES = 16;
 
   /// Two texts, cut so that the first difference can be seen.
   static DifferenceSnippets of(String left, String right) {
-    int first = Arrays.mismatch(left.toCharArray(), right.toCharArray());
-    int same = first < 0 ? left.length() : first;
-    boolean fits = Math.max(left.length(), right.length()) <= MOST_CHARS;
-    int from = fits || same <= BEFORE ? 0 : same - BEFORE;
-    return new DifferenceSnippets(text(left, from), text(right, from));
+    int mismatchIndex = Arrays.mismatch(left.toCharArray(), right.toCharArray());
+    int commonPrefixLength = mismatchIndex < 0 ? left.length() : mismatchIndex;
+    boolean fitsWithinLimit = Math.max(left.length(), right.length()) <= MAX_CHARS;
+    int startIndex =
+        fitsWithinLimit || commonPrefixLength <= LEADING_CONTEXT_CHARS
+            ? 0
+            : commonPrefixLength - LEADING_CONTEXT_CHARS;
+    return new DifferenceSnippets(abbreviate(left, startIndex), abbreviate(right, startIndex));
   }
 
-  /// One text, printable and cut after [#MOST_CHARS].
-  static String text(String text) {
-    return text(text, 0);
+  /// One text, printable and cut after [#MAX_CHARS].
+  static String abbreviate(String abbreviate) {
+    return abbreviate(abbreviate, 0);
   }
 
-  private static String text(String text, int from) {
-    String start = from > 0 ? "…" : "";
-    int end = Math.min(text.length(), from + MOST_CHARS);
-    String cut = DisplayTextSanitizer.escape(text.substring(from, end).replace("\t", "\\t"));
-    boolean whole = end == text.length() && cut.length() + start.length() <= MOST_CHARS;
-    int room = MOST_CHARS - 1 - start.length();
-    return start + (whole ? cut : cut.substring(0, Math.min(cut.length(), room)) + "…");
+  private static String abbreviate(String abbreviate, int startIndex) {
+    String leadingEllipsis = startIndex > 0 ? "…" : "";
+    int end = Math.min(abbreviate.length(), startIndex + MAX_CHARS);
+    String escapedText =
+        DisplayTextSanitizer.escape(abbreviate.substring(startIndex, end).replace("\t", "\\t"));
+    boolean isComplete =
+        end == abbreviate.length() && escapedText.length() + leadingEllipsis.length() <= MAX_CHARS;
+    int availableChars = MAX_CHARS - 1 - leadingEllipsis.length();
+    return leadingEllipsis
+        + (isComplete
+            ? escapedText
+            : escapedText.substring(0, Math.min(escapedText.length(), availableChars)) + "…");
   }
 
-  static String hex(byte[] bytes, int from) {
-    int end = Math.min(bytes.length, from + MOST_HEX);
-    return from >= bytes.length
+  static String formatHex(byte[] bytes, int startIndex) {
+    int end = Math.min(bytes.length, startIndex + MAX_HEX_BYTES);
+    return startIndex >= bytes.length
         ? "ends after " + bytes.length + " bytes"
-        : HexFormat.ofDelimiter(" ").formatHex(bytes, from, end) + (end < bytes.length ? " …" : "");
+        : HexFormat.ofDelimiter(" ").formatHex(bytes, startIndex, end)
+            + (end < bytes.length ? " …" : "");
   }
 
   /// A difference with short and printable texts.
-  static ArchiveDifference difference(
-      String member, ArchiveDifference.Kind kind, String place, String left, String right) {
-    return difference(member, kind, place, left, right, List.of());
+  static ArchiveDifference createDifference(
+      String member, ArchiveDifference.Kind kind, String location, String left, String right) {
+    return createDifference(member, kind, location, left, right, List.of());
   }
 
-  static ArchiveDifference difference(
+  static ArchiveDifference createDifference(
       String member,
       ArchiveDifference.Kind kind,
-      String place,
+      String location,
       String left,
       String right,
       List<String> lines) {
-    DifferenceSnippets sides = of(left, right);
+    DifferenceSnippets snippets = of(left, right);
     return new ArchiveDifference(
         member,
         kind,
-        text(place),
-        sides.left(),
-        sides.right(),
-        lines.stream().map(DifferenceSnippets::text).toList());
+        abbreviate(location),
+        snippets.left(),
+        snippets.right(),
+        lines.stream().map(DifferenceSnippets::abbreviate).toList());
   }
 }

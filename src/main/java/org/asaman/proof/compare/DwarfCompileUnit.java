@@ -14,26 +14,27 @@ import java.util.function.Function;
 /// What the debug information (DWARF 2 to 5) says of one compiled source file.
 ///
 /// @param producer the compiler and its options
-/// @param folder where the compiler ran
-record DwarfCompileUnit(String producer, String folder) {
-  private static final int PRODUCER = 0x25;
-  private static final int FOLDER = 0x1b;
-  private static final int IMPLICIT = 0x21;
-  private static final int MOST_UNITS = 16;
-  private static final int MOST_ATTRIBUTES = 64;
-  private static final int LONGEST = 4096;
+/// @param compilationDirectory where the compiler ran
+record DwarfCompileUnit(String producer, String compilationDirectory) {
+  private static final int DW_AT_PRODUCER = 0x25;
+  private static final int DW_AT_COMP_DIR = 0x1b;
+  private static final int DW_FORM_IMPLICIT_CONST = 0x21;
+  private static final int MAX_UNITS = 16;
+  private static final int MAX_ATTRIBUTES = 64;
+  private static final int MAX_STRING_BYTES = 4096;
 
   /// The first unit in C or C++. Linkers put a project's own files before its libraries.
-  static Optional<DwarfCompileUnit> first(Function<String, byte[]> sections) {
-    ByteBuffer info = ByteBuffer.wrap(sections.apply(".debug_info")).order(ByteOrder.LITTLE_ENDIAN);
+  static Optional<DwarfCompileUnit> findFirstGccUnit(Function<String, byte[]> sections) {
+    ByteBuffer debugInfo =
+        ByteBuffer.wrap(sections.apply(".debug_info")).order(ByteOrder.LITTLE_ENDIAN);
     try {
-      for (int i = 0; i < MOST_UNITS && info.hasRemaining(); i++) {
-        int next = info.getInt() + info.position();
-        DwarfCompileUnit unit = read(info, sections);
+      for (int i = 0; i < MAX_UNITS && debugInfo.hasRemaining(); i++) {
+        int nextUnitOffset = debugInfo.getInt() + debugInfo.position();
+        DwarfCompileUnit unit = read(debugInfo, sections);
         if (unit.producer.startsWith("GNU C")) {
           return Optional.of(unit);
         }
-        info.position(next);
+        debugInfo.position(nextUnitOffset);
       }
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException _) {
       // Damaged or unknown debug information gives no hint.
@@ -41,60 +42,71 @@ record DwarfCompileUnit(String producer, String folder) {
     return Optional.empty();
   }
 
-  private static DwarfCompileUnit read(ByteBuffer info, Function<String, byte[]> sections) {
-    boolean version5 = info.getShort() >= 5;
-    skip(info, version5 ? 2 : 0);
-    ByteBuffer forms = ByteBuffer.wrap(sections.apply(".debug_abbrev")).position(info.getInt());
-    skip(info, version5 ? 0 : 1);
-    long wanted = number(info);
-    while (number(forms) != wanted) {
-      var _ = attributes(forms);
+  private static DwarfCompileUnit read(ByteBuffer debugInfo, Function<String, byte[]> sections) {
+    boolean isDwarf5 = debugInfo.getShort() >= 5;
+    skip(debugInfo, isDwarf5 ? 2 : 0);
+    ByteBuffer abbreviations =
+        ByteBuffer.wrap(sections.apply(".debug_abbrev")).position(debugInfo.getInt());
+    skip(debugInfo, isDwarf5 ? 0 : 1);
+    long abbreviationCode = readUleb128(debugInfo);
+    while (readUleb128(abbreviations) != abbreviationCode) {
+      var _ = readAttributeForms(abbreviations);
     }
-    Map<Long, String> texts = new HashMap<>();
-    attributes(forms).forEach((name, form) -> texts.put(name, value(form, info, sections)));
+    Map<Long, String> attributeValues = new HashMap<>();
+    readAttributeForms(abbreviations)
+        .forEach((attributeCode, form) ->
+            attributeValues.put(attributeCode, readAttributeValue(form, debugInfo, sections)));
     return new DwarfCompileUnit(
-        texts.getOrDefault((long) PRODUCER, ""), texts.getOrDefault((long) FOLDER, ""));
+        attributeValues.getOrDefault((long) DW_AT_PRODUCER, ""),
+        attributeValues.getOrDefault((long) DW_AT_COMP_DIR, ""));
   }
 
   /// The form of each attribute of one abbreviation.
-  private static Map<Long, Integer> attributes(ByteBuffer forms) {
-    long _ = number(forms); // the tag
-    skip(forms, 1); // whether it has children
-    Map<Long, Integer> attributes = new LinkedHashMap<>();
-    while (attributes.size() < MOST_ATTRIBUTES) {
-      long name = number(forms);
-      int form = (int) number(forms);
-      if (name == 0) {
-        return attributes;
+  private static Map<Long, Integer> readAttributeForms(ByteBuffer abbreviations) {
+    long _ = readUleb128(abbreviations); // the tag
+    skip(abbreviations, 1); // whether it has children
+    Map<Long, Integer> formByAttribute = new LinkedHashMap<>();
+    while (formByAttribute.size() < MAX_ATTRIBUTES) {
+      long attributeCode = readUleb128(abbreviations);
+      int form = (int) readUleb128(abbreviations);
+      if (attributeCode == 0) {
+        return formByAttribute;
       }
-      if (form == IMPLICIT) {
-        long _ = number(forms);
+      if (form == DW_FORM_IMPLICIT_CONST) {
+        long _ = readUleb128(abbreviations);
       }
-      attributes.put(name, form);
+      formByAttribute.put(attributeCode, form);
     }
     throw new IllegalArgumentException("too many attributes");
   }
 
   /// Reads one value. All but strings are empty.
-  private static String value(int form, ByteBuffer info, Function<String, byte[]> sections) {
+  private static String readAttributeValue(
+      int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
     String text = "";
     switch (form) {
       case 0x08 -> { // string
-        text = ElfSectionReader.name(sections.apply(".debug_info"), info.position(), LONGEST);
-        skip(info, text.getBytes(UTF_8).length + 1);
+        text =
+            ElfSectionReader.readCString(
+                sections.apply(".debug_info"), debugInfo.position(), MAX_STRING_BYTES);
+        skip(debugInfo, text.getBytes(UTF_8).length + 1);
       }
       case 0x0e ->
-          text = ElfSectionReader.name(sections.apply(".debug_str"), info.getInt(), LONGEST);
+          text =
+              ElfSectionReader.readCString(
+                  sections.apply(".debug_str"), debugInfo.getInt(), MAX_STRING_BYTES);
       case 0x1f ->
-          text = ElfSectionReader.name(sections.apply(".debug_line_str"), info.getInt(), LONGEST);
-      case 0x0b, 0x0c -> skip(info, 1); // data1, flag
-      case 0x05 -> skip(info, 2); // data2
-      case 0x06, 0x17 -> skip(info, 4); // data4, sec_offset
-      case 0x01, 0x07 -> skip(info, 8); // addr, data8
+          text =
+              ElfSectionReader.readCString(
+                  sections.apply(".debug_line_str"), debugInfo.getInt(), MAX_STRING_BYTES);
+      case 0x0b, 0x0c -> skip(debugInfo, 1); // data1, flag
+      case 0x05 -> skip(debugInfo, 2); // data2
+      case 0x06, 0x17 -> skip(debugInfo, 4); // data4, sec_offset
+      case 0x01, 0x07 -> skip(debugInfo, 8); // addr, data8
       case 0x0d, 0x0f -> { // sdata, udata
-        long _ = number(info);
+        long _ = readUleb128(debugInfo);
       }
-      case 0x19, IMPLICIT -> {} // flag_present and implicit_const take no space
+      case 0x19, DW_FORM_IMPLICIT_CONST -> {} // flag_present and implicit_const take no space
       default -> throw new IllegalArgumentException("unknown form " + form);
     }
     return text;
@@ -105,12 +117,12 @@ record DwarfCompileUnit(String producer, String folder) {
   }
 
   /// An unsigned LEB128 number.
-  private static long number(ByteBuffer bytes) {
+  private static long readUleb128(ByteBuffer bytes) {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
-      byte next = bytes.get();
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
+      byte nextByte = bytes.get();
+      value |= (nextByte & 0x7fL) << shift;
+      if (nextByte >= 0) {
         return value;
       }
     }

@@ -16,17 +16,17 @@ import org.asaman.proof.model.ArchiveDifference;
 import org.jspecify.annotations.Nullable;
 
 /// Machine code in ELF files, section by section; what explains the rest comes first.
-record ElfSectionComparer(PerFileDifferenceCollector found) {
-  private static final Pattern TEXT = Pattern.compile("[\t -~]{4,}");
-  private static final int LONGEST = 300;
-  private static final int MOST_STRINGS = 100_000;
-  private static final String BUILD_ID = ".note.gnu.build-id";
+record ElfSectionComparer(PerFileDifferenceCollector differences) {
+  private static final Pattern PRINTABLE_STRING = Pattern.compile("[\t -~]{4,}");
+  private static final int MAX_STRING_CHARS = 300;
+  private static final int MAX_STRINGS = 100_000;
+  private static final String BUILD_ID_SECTION = ".note.gnu.build-id";
 
   /// Where the id begins in its note: after three numbers and the name "GNU".
-  private static final int ID_OFFSET = 16;
+  private static final int BUILD_ID_OFFSET = 16;
 
   /// Sections of texts that tell of paths, compilers and times, the most telling ones first.
-  private static final List<String> TELLING =
+  private static final List<String> STRING_SECTIONS_BY_PRIORITY =
       List.of(
           ".comment",
           ".debug_line_str",
@@ -40,101 +40,109 @@ record ElfSectionComparer(PerFileDifferenceCollector found) {
   /// One difference for each section that differs, or for what is outside of them.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
-    Map<String, ElfSectionReader.Section> lefts = ElfSectionReader.sections(left);
-    Map<String, ElfSectionReader.Section> rights = ElfSectionReader.sections(right);
-    ElfSectionComparer elf =
+    Map<String, ElfSectionReader.Section> leftSections = ElfSectionReader.readSections(left);
+    Map<String, ElfSectionReader.Section> rightSections = ElfSectionReader.readSections(right);
+    ElfSectionComparer comparer =
         new ElfSectionComparer(new PerFileDifferenceCollector(member, ArchiveDifference.Kind.ELF));
-    Set<String> names = new LinkedHashSet<>(lefts.keySet());
-    names.addAll(rights.keySet());
+    Set<String> names = new LinkedHashSet<>(leftSections.keySet());
+    names.addAll(rightSections.keySet());
     names.stream()
-        .sorted(Comparator.comparingInt(ElfSectionComparer::rank))
-        .forEach(name -> elf.section(name, lefts.get(name), rights.get(name)));
-    if (elf.found.isEmpty()) {
-      int at = Math.max(0, Arrays.mismatch(left, right));
-      List<String> where = List.of("the sections are the same; this lies outside of them");
-      elf.found.add(
-          "byte " + at, DifferenceSnippets.hex(left, at), DifferenceSnippets.hex(right, at), where);
+        .sorted(Comparator.comparingInt(ElfSectionComparer::rankSection))
+        .forEach(
+            name -> comparer.compareSection(name, leftSections.get(name), rightSections.get(name)));
+    if (comparer.differences.isEmpty()) {
+      int mismatchOffset = Math.max(0, Arrays.mismatch(left, right));
+      List<String> detailLines = List.of("the sections are the same; this lies outside of them");
+      comparer.differences.add(
+          "byte " + mismatchOffset,
+          DifferenceSnippets.formatHex(left, mismatchOffset),
+          DifferenceSnippets.formatHex(right, mismatchOffset),
+          detailLines);
     }
-    return elf.found.list("sections");
+    return comparer.differences.finish("sections");
   }
 
-  private static int rank(String name) {
-    int telling = TELLING.indexOf(name);
-    return telling >= 0
-        ? telling
+  private static int rankSection(String name) {
+    int priority = STRING_SECTIONS_BY_PRIORITY.indexOf(name);
+    return priority >= 0
+        ? priority
         : name.startsWith(".rodata")
-            ? TELLING.indexOf(".rodata")
-            : name.equals(BUILD_ID)
+            ? STRING_SECTIONS_BY_PRIORITY.indexOf(".rodata")
+            : name.equals(BUILD_ID_SECTION)
                 ? 100
                 : name.startsWith(".debug_") ? 60 : name.endsWith("tab") ? 70 : 50;
   }
 
-  private void section(
+  private void compareSection(
       String name,
       ElfSectionReader.@Nullable Section left,
       ElfSectionReader.@Nullable Section right) {
-    String place = "section " + name;
+    String location = "section " + name;
     if (left == null
         || right == null
         || (left.size != right.size && Arrays.equals(left.content, right.content))) {
-      found.add(place, words(left), words(right));
+      differences.add(location, formatSize(left), formatSize(right));
     } else if (!Arrays.equals(left.content, right.content)) {
-      content(name, place, left.content, right.content);
+      compareContent(name, location, left.content, right.content);
     }
   }
 
-  private static String words(ElfSectionReader.@Nullable Section section) {
+  private static String formatSize(ElfSectionReader.@Nullable Section section) {
     return section == null ? "" : section.size + " bytes";
   }
 
-  private void content(String name, String place, byte[] left, byte[] right) {
-    if (name.equals(BUILD_ID)
-        && Math.min(left.length, right.length) > ID_OFFSET
-        && Arrays.mismatch(left, right) >= ID_OFFSET) {
-      found.add(place, id(left), id(right));
+  private void compareContent(String name, String location, byte[] left, byte[] right) {
+    if (name.equals(BUILD_ID_SECTION)
+        && Math.min(left.length, right.length) > BUILD_ID_OFFSET
+        && Arrays.mismatch(left, right) >= BUILD_ID_OFFSET) {
+      differences.add(location, formatBuildId(left), formatBuildId(right));
       return;
     }
-    boolean texts =
-        TELLING.contains(name)
+    boolean isStringSection =
+        STRING_SECTIONS_BY_PRIORITY.contains(name)
             || name.startsWith(".rodata")
             || name.endsWith("strtab")
             || name.equals(".gnu_debuglink");
-    if (!texts || !strings(place, left, right)) {
-      int at = Math.max(0, Arrays.mismatch(left, right));
-      String where = String.format(Locale.ROOT, "at 0x%x: ", at);
-      found.add(
-          place,
-          where + DifferenceSnippets.hex(left, at),
-          where + DifferenceSnippets.hex(right, at),
+    if (!isStringSection || !reportDifferingStrings(location, left, right)) {
+      int mismatchOffset = Math.max(0, Arrays.mismatch(left, right));
+      String offsetPrefix = String.format(Locale.ROOT, "at 0x%x: ", mismatchOffset);
+      differences.add(
+          location,
+          offsetPrefix + DifferenceSnippets.formatHex(left, mismatchOffset),
+          offsetPrefix + DifferenceSnippets.formatHex(right, mismatchOffset),
           left.length == right.length
               ? List.of()
               : List.of(left.length + " bytes became " + right.length));
     }
   }
 
-  private static String id(byte[] note) {
-    return HexFormat.of().formatHex(note, ID_OFFSET, note.length);
+  private static String formatBuildId(byte[] note) {
+    return HexFormat.of().formatHex(note, BUILD_ID_OFFSET, note.length);
   }
 
   /// Tells the texts that only one side has; false if there are none.
-  private boolean strings(String place, byte[] left, byte[] right) {
-    Set<String> lefts = strings(left);
-    Set<String> rights = strings(right);
-    List<String> onlyLeft = lefts.stream().filter(text -> !rights.contains(text)).toList();
-    List<String> onlyRight = rights.stream().filter(text -> !lefts.contains(text)).toList();
+  private boolean reportDifferingStrings(String location, byte[] left, byte[] right) {
+    Set<String> leftStrings = extractStrings(left);
+    Set<String> rightStrings = extractStrings(right);
+    List<String> onlyLeft =
+        leftStrings.stream().filter(text -> !rightStrings.contains(text)).toList();
+    List<String> onlyRight =
+        rightStrings.stream().filter(text -> !leftStrings.contains(text)).toList();
     if (onlyLeft.isEmpty() && onlyRight.isEmpty()) {
       return false;
     }
-    found.add(place, onlyLeft, onlyRight);
+    differences.add(location, onlyLeft, onlyRight);
     return true;
   }
 
-  private static Set<String> strings(byte[] content) {
-    return TEXT.matcher(new String(content, StandardCharsets.ISO_8859_1))
+  private static Set<String> extractStrings(byte[] content) {
+    return PRINTABLE_STRING
+        .matcher(new String(content, StandardCharsets.ISO_8859_1))
         .results()
-        .map(text -> text.group().substring(0, Math.min(text.group().length(), LONGEST)))
+        .map(
+            match -> match.group().substring(0, Math.min(match.group().length(), MAX_STRING_CHARS)))
         .distinct()
-        .limit(MOST_STRINGS)
+        .limit(MAX_STRINGS)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 }

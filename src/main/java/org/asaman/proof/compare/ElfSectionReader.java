@@ -13,23 +13,23 @@ import java.util.zip.InflaterInputStream;
 
 /// Reads the sections of an ELF file, of 32 or 64 bits, of either byte order.
 final class ElfSectionReader {
-  private static final int MAGIC = 0x7f << 24 | 'E' << 16 | 'L' << 8 | 'F';
-  private static final int MOST_NAME = 200;
-  private static final int NO_BITS = 8;
-  private static final int PACKED = 0x800;
-  private static final int MOST_UNPACKED = 64 << 20;
+  private static final int ELF_MAGIC = 0x7f << 24 | 'E' << 16 | 'L' << 8 | 'F';
+  private static final int MAX_NAME_BYTES = 200;
+  private static final int SHT_NOBITS = 8;
+  private static final int SHF_COMPRESSED = 0x800;
+  private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
   private final ByteBuffer file;
-  private final boolean wide;
+  private final boolean is64Bit;
 
   /// The bytes that the contents of sections may still have; honest ones do not overlap.
-  private long room;
+  private long remainingContentBytes;
 
   private ElfSectionReader(byte[] content) {
     this.file = ByteBuffer.wrap(content);
-    this.wide = file.get(4) == 2;
+    this.is64Bit = file.get(4) == 2;
     file.order(file.get(5) == 2 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
-    this.room = 2L * content.length + MOST_UNPACKED;
+    this.remainingContentBytes = 2L * content.length + MAX_DECOMPRESSED_BYTES;
   }
 
   /// What a header in the table of sections tells of: `size` bytes at `offset` in the file, and at
@@ -41,82 +41,85 @@ final class ElfSectionReader {
     final int size;
     final byte[] content;
 
-    private Section(int header) throws IOException {
-      int type = file.getInt(header + 4);
-      flags = word(header + 8);
-      address = word(header + (wide ? 16 : 12));
-      offset = word(header + (wide ? 24 : 16));
-      size = word(header + (wide ? 32 : 20));
+    private Section(int headerOffset) throws IOException {
+      int type = file.getInt(headerOffset + 4);
+      flags = readWord(headerOffset + 8);
+      address = readWord(headerOffset + (is64Bit ? 16 : 12));
+      offset = readWord(headerOffset + (is64Bit ? 24 : 16));
+      size = readWord(headerOffset + (is64Bit ? 32 : 20));
       byte[] bytes = new byte[0];
-      if (type != NO_BITS && type != 0) {
+      if (type != SHT_NOBITS && type != 0) {
         // Whether the file has so many bytes is checked before memory is taken for them.
-        ByteBuffer part = file.slice(offset, size);
+        ByteBuffer slice = file.slice(offset, size);
         bytes = new byte[size];
-        part.get(bytes);
+        slice.get(bytes);
       }
-      content = (flags & PACKED) != 0 ? unpacked(bytes) : bytes;
-      room -= content.length;
-      if (room < 0) {
+      content = (flags & SHF_COMPRESSED) != 0 ? decompress(bytes) : bytes;
+      remainingContentBytes -= content.length;
+      if (remainingContentBytes < 0) {
         throw new IOException("has sections that overlap");
       }
     }
   }
 
   /// The sections by name, a number added where there are several of a name.
-  static Map<String, Section> sections(byte[] content) throws IOException {
-    if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != MAGIC) {
+  static Map<String, Section> readSections(byte[] content) throws IOException {
+    if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != ELF_MAGIC) {
       throw new IOException("is no ELF file");
     }
     JvmHeapTrimmer.trim();
     try {
-      return new ElfSectionReader(content).sections();
+      return new ElfSectionReader(content).readSections();
     } catch (IndexOutOfBoundsException | ArithmeticException e) {
       throw new IOException("points past its end", e);
     }
   }
 
-  private Map<String, Section> sections() throws IOException {
-    int table = word(wide ? 40 : 32);
-    int headerSize = Short.toUnsignedInt(file.getShort(wide ? 58 : 46));
-    int count = Short.toUnsignedInt(file.getShort(wide ? 60 : 48));
-    int namesIndex = Short.toUnsignedInt(file.getShort(wide ? 62 : 50));
-    if (table == 0 || count == 0 || headerSize != (wide ? 64 : 40)) {
+  private Map<String, Section> readSections() throws IOException {
+    int sectionTableOffset = readWord(is64Bit ? 40 : 32);
+    int headerSize = Short.toUnsignedInt(file.getShort(is64Bit ? 58 : 46));
+    int sectionCount = Short.toUnsignedInt(file.getShort(is64Bit ? 60 : 48));
+    int stringTableIndex = Short.toUnsignedInt(file.getShort(is64Bit ? 62 : 50));
+    if (sectionTableOffset == 0 || sectionCount == 0 || headerSize != (is64Bit ? 64 : 40)) {
       throw new IOException("has no sections");
     }
-    byte[] names = new Section(table + namesIndex * headerSize).content;
+    byte[] stringTable = new Section(sectionTableOffset + stringTableIndex * headerSize).content;
     Map<String, Section> sections = new LinkedHashMap<>();
-    Map<String, Integer> counts = new HashMap<>();
-    for (int i = 1; i < count; i++) {
-      int header = table + i * headerSize;
-      String name = name(names, file.getInt(header), MOST_NAME);
-      int number = counts.merge(name, 1, Integer::sum);
-      sections.put(number == 1 ? name : name + "#" + number, new Section(header));
+    Map<String, Integer> countByName = new HashMap<>();
+    for (int i = 1; i < sectionCount; i++) {
+      int headerOffset = sectionTableOffset + i * headerSize;
+      String name = readCString(stringTable, file.getInt(headerOffset), MAX_NAME_BYTES);
+      int occurrence = countByName.merge(name, 1, Integer::sum);
+      sections.put(occurrence == 1 ? name : name + "#" + occurrence, new Section(headerOffset));
     }
     return sections;
   }
 
   /// A number that is as wide as the file's addresses.
-  private int word(int at) {
-    return Math.toIntExact(wide ? file.getLong(at) : Integer.toUnsignedLong(file.getInt(at)));
+  private int readWord(int position) {
+    return Math.toIntExact(
+        is64Bit ? file.getLong(position) : Integer.toUnsignedLong(file.getInt(position)));
   }
 
-  static String name(byte[] names, int start, int most) {
+  static String readCString(byte[] stringTable, int start, int maxBytes) {
     int end = start;
-    while (end < names.length && end - start < most && names[end] != 0) {
+    while (end < stringTable.length && end - start < maxBytes && stringTable[end] != 0) {
       end++;
     }
-    return new String(names, start, end - start, StandardCharsets.UTF_8);
+    return new String(stringTable, start, end - start, StandardCharsets.UTF_8);
   }
 
   /// The content of a packed section, after its header; the packed bytes if they are none of
   /// zlib's.
-  private byte[] unpacked(byte[] packed) {
-    int header = wide ? 24 : 12;
+  private byte[] decompress(byte[] compressedBytes) {
+    int headerSize = is64Bit ? 24 : 12;
     try (InputStream in =
-        new InflaterInputStream(new ByteArrayInputStream(packed, header, packed.length - header))) {
-      return in.readNBytes(MOST_UNPACKED);
+        new InflaterInputStream(
+            new ByteArrayInputStream(
+                compressedBytes, headerSize, compressedBytes.length - headerSize))) {
+      return in.readNBytes(MAX_DECOMPRESSED_BYTES);
     } catch (IOException _) {
-      return packed;
+      return compressedBytes;
     }
   }
 }

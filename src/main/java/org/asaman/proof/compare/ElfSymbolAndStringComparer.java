@@ -23,33 +23,33 @@ import org.asaman.formats.wheel.BundledLibrary;
 ///
 /// Two files that agree in all of that may still differ in what their functions do.
 public final class ElfSymbolAndStringComparer {
-  private static final int LOADED = 1;
-  private static final int DYNAMIC = 2;
-  private static final int STRINGS = 5;
-  private static final int SYMBOLS = 6;
-  private static final int NEEDED = 1;
-  private static final int RPATH = 15;
-  private static final int RUNPATH = 29;
-  private static final int WEAK = 2;
-  private static final int WRITE = 1;
-  private static final int IN_MEMORY = 2;
-  private static final int EXECUTE = 4;
+  private static final int PT_LOAD = 1;
+  private static final int PT_DYNAMIC = 2;
+  private static final int DT_STRTAB = 5;
+  private static final int DT_SYMTAB = 6;
+  private static final int DT_NEEDED = 1;
+  private static final int DT_RPATH = 15;
+  private static final int DT_RUNPATH = 29;
+  private static final int STB_WEAK = 2;
+  private static final int SHF_WRITE = 1;
+  private static final int SHF_ALLOC = 2;
+  private static final int SHF_EXECINSTR = 4;
 
   /// Texts shorter than this come about by chance, or are put into instructions.
-  private static final int SHORTEST = 6;
+  private static final int MIN_WORD_CHARS = 6;
 
-  private static final int PART = 4;
+  private static final int NGRAM_CHARS = 4;
 
   /// Longer texts are data, and no place of a source file.
-  private static final int LONGEST_PLACE = 4096;
+  private static final int MAX_SOURCE_PATH_CHARS = 4096;
 
   /// Sections that hold no text of the program's: tables of compilers and linkers.
-  private static final Pattern TABLES =
+  private static final Pattern TOOLCHAIN_SECTION =
       Pattern.compile(
           "\\.(dynamic|dynstr|dynsym|hash|interp|gcc_except_table|(gnu|rela?|eh_frame|note|got|plt|init|fini|ctors|dtors)\\b.*)");
 
   /// A word has one seam for so many characters at most.
-  private static final int LONG_ENOUGH = 9;
+  private static final int MIN_CHARS_PER_JOIN = 9;
 
   /// The C and C++ libraries, of which some systems have more files than others.
   private static final Pattern SYSTEM_LIBRARY =
@@ -57,7 +57,7 @@ public final class ElfSymbolAndStringComparer {
 
   /// Libraries that publishers link into machine code, by a text or an export that each has; some
   /// tell their version.
-  private static final Map<String, Pattern> LIBRARIES =
+  private static final Map<String, Pattern> LIBRARY_SIGNATURES =
       Map.of(
           "OpenSSL",
           Pattern.compile("OpenSSL (\\d+\\.\\d+\\.\\d+[a-z]?) +\\d+ [A-Z][a-z]{2} \\d{4}"),
@@ -78,11 +78,11 @@ public final class ElfSymbolAndStringComparer {
           "libffi",
           Pattern.compile("cffistatic_ffi_call()"));
 
-  private static final Pattern GRAFTED_FOLDER =
+  private static final Pattern BUNDLED_LIBRARY_RPATH =
       Pattern.compile("\\$ORIGIN/(\\.\\./)*[\\w.-]+\\.libs");
 
   /// What compilers, the C library and Cython put in, each in their own way.
-  private static final Pattern OF_COMPILER =
+  private static final Pattern TOOLCHAIN_SYMBOL =
       Pattern.compile(
           "_(init|fini|edata|end|start|ITM_.*|_gmon_start__|_cxa_finalize|_bss_start|Jv_.*)"
               + "|__(stack_chk_fail|[fl]?x?stat(at)?(64)?|errno_location|isoc\\d+_.*|libc_start_main)"
@@ -94,105 +94,108 @@ public final class ElfSymbolAndStringComparer {
               + "|_ZNK?St\\d+(exception|bad_|logic_|runtime_|out_of_|length_).*|_Zd[la].*|_Zn[wa].*|__gxx_personality_v0|__cxa_.*|__gcc_.*");
 
   /// The place of a source file, and what the C++ library says.
-  private static final Pattern OF_BUILD =
+  private static final Pattern BUILD_DEPENDENT_STRING =
       Pattern.compile(
           "(?!.*://).*/.*\\.(rs|c|h|cc|cpp|cxx|hpp|pyx|pxd|pxi|py)\\b.*|basic_string::.*|vector::.*");
 
-  private static final Pattern CARGO =
+  private static final Pattern CARGO_PATH_PREFIX =
       Pattern.compile("(/root|/home/[^/]+)?/\\.cargo/(registry/src|git/checkouts)/[^/]+/");
 
   /// What the standard library of Rust reads.
-  private static final Pattern OF_RUST =
+  private static final Pattern RUST_STDLIB_SYSTEM_PATH =
       Pattern.compile("/proc/self/(maps|exe|cgroup|mountinfo)|/etc/localtime");
 
   /// The release of Cython that made the C code.
-  private static final Pattern OF_CYTHON = Pattern.compile("_cython_\\d+(_\\w+)?\\.");
+  private static final Pattern CYTHON_VERSION_MARKER = Pattern.compile("_cython_\\d+(_\\w+)?\\.");
 
   /// Signs around a word are often no part of it, but numbers beside it.
-  private static final Pattern SIGNS = Pattern.compile("^[^\\w/.$%~-]+|[^\\w/.)%~-]+$");
+  private static final Pattern SURROUNDING_PUNCTUATION =
+      Pattern.compile("^[^\\w/.$%~-]+|[^\\w/.)%~-]+$");
 
-  private static final Pattern HOST =
+  private static final Pattern TOP_LEVEL_DOMAIN =
       Pattern.compile("\\.(com|net|org|io|sh|dev|me|example)(/|:|$)");
 
   /// An address, a command or a file of the system.
-  private static final Pattern REACHES_OUT =
+  private static final Pattern EXTERNAL_RESOURCE =
       Pattern.compile(
           "(https?|[a-z]{2,4})://[\\w.-]*|/(bin|etc|tmp|home|proc|var)/[\\w./-]*"
               + "|[\\w.-]+\\.(com|net|org|io|sh|example)\\b");
 
-  private static final Pattern RISKY =
+  private static final Pattern RISKY_IMPORT =
       Pattern.compile(
           "system|popen|v?fork|clone3?|daemon|f?exec[lv]p?e?|execveat|posix_spawnp?|socket|connect|bind|listen|sendto|getaddrinfo|gethostbyname\\w*|dlm?open|mprotect|ptrace|memfd_create|PyRun_\\w+|Py_CompileString\\w*");
   private static final Pattern URL =
       Pattern.compile(
           "(?:https?|ftp|wss?)://(?:[\\w.:%-]{1,100}+@)?([\\w-]{1,63}+(?:\\.[\\w-]{1,63}+){1,10})");
-  private static final Pattern TEXT = Pattern.compile("[ -~]{" + PART + ",}");
-  private static final Pattern WORD = Pattern.compile("[!-~]{" + SHORTEST + ",}");
+  private static final Pattern PRINTABLE_STRING = Pattern.compile("[ -~]{" + NGRAM_CHARS + ",}");
+  private static final Pattern WORD = Pattern.compile("[!-~]{" + MIN_WORD_CHARS + ",}");
 
   private final Map<String, ElfSectionReader.Section> sections;
-  private final ByteOrder order;
-  private final boolean wide;
+  private final ByteOrder byteOrder;
+  private final boolean is64Bit;
 
   private ElfSymbolAndStringComparer(byte[] content) throws IOException {
-    sections = ElfSectionReader.sections(content);
-    wide = content[4] == 2;
-    order = content[5] == 2 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN;
-    requireLoaded(ByteBuffer.wrap(content).order(order));
+    sections = ElfSectionReader.readSections(content);
+    is64Bit = content[4] == 2;
+    byteOrder = content[5] == 2 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN;
+    requireSectionsMatchSegments(ByteBuffer.wrap(content).order(byteOrder));
   }
 
   /// Only people read the table of sections; what a system loads stands elsewhere, and must be the
   /// same.
-  private void requireLoaded(ByteBuffer file) throws IOException {
-    int headers = Math.toIntExact(wide ? file.getLong(32) : file.getInt(28));
-    int size = file.getShort(wide ? 54 : 42);
-    Set<ElfSectionReader.Section> placed = new HashSet<>();
-    for (int i = 0; i < file.getShort(wide ? 56 : 44); i++) {
-      int header = headers + i * size;
-      long offset = wide ? file.getLong(header + 8) : file.getInt(header + 4);
-      long address = wide ? file.getLong(header + 16) : file.getInt(header + 8);
-      long length = wide ? file.getLong(header + 32) : file.getInt(header + 16);
-      if (file.getInt(header) == LOADED) {
+  private void requireSectionsMatchSegments(ByteBuffer file) throws IOException {
+    int programHeadersOffset = Math.toIntExact(is64Bit ? file.getLong(32) : file.getInt(28));
+    int entrySize = file.getShort(is64Bit ? 54 : 42);
+    Set<ElfSectionReader.Section> loadedSections = new HashSet<>();
+    for (int i = 0; i < file.getShort(is64Bit ? 56 : 44); i++) {
+      int headerOffset = programHeadersOffset + i * entrySize;
+      long offset = is64Bit ? file.getLong(headerOffset + 8) : file.getInt(headerOffset + 4);
+      long address = is64Bit ? file.getLong(headerOffset + 16) : file.getInt(headerOffset + 8);
+      long length = is64Bit ? file.getLong(headerOffset + 32) : file.getInt(headerOffset + 16);
+      if (file.getInt(headerOffset) == PT_LOAD) {
         sections.values().stream()
             .filter(section ->
                 section.address - address == section.offset - offset
                     && section.offset >= offset
                     && (long) section.offset + section.content.length <= offset + length)
-            .forEach(placed::add);
-      } else if (file.getInt(header) == DYNAMIC
-          && (offset != at(".dynamic").offset || address != at(".dynamic").address)) {
+            .forEach(loadedSections::add);
+      } else if (file.getInt(headerOffset) == PT_DYNAMIC
+          && (offset != requireSection(".dynamic").offset
+              || address != requireSection(".dynamic").address)) {
         throw new IOException("hides what is loaded");
       }
     }
     if (sections.values().stream()
         .anyMatch(section ->
-            (section.flags & IN_MEMORY) != 0
+            (section.flags & SHF_ALLOC) != 0
                 && section.content.length > 0
-                && !placed.contains(section))) {
+                && !loadedSections.contains(section))) {
       throw new IOException("hides what is loaded");
     }
-    ByteBuffer entries = content(".dynamic");
-    while (entries.remaining() >= (wide ? 16 : 8)) {
-      long tag = wide ? entries.getLong() : entries.getInt();
-      long value = wide ? entries.getLong() : entries.getInt();
-      if ((tag == STRINGS && value != at(".dynstr").address)
-          || (tag == SYMBOLS && value != at(".dynsym").address)) {
+    ByteBuffer entries = readSection(".dynamic");
+    while (entries.remaining() >= (is64Bit ? 16 : 8)) {
+      long tag = is64Bit ? entries.getLong() : entries.getInt();
+      long value = is64Bit ? entries.getLong() : entries.getInt();
+      if ((tag == DT_STRTAB && value != requireSection(".dynstr").address)
+          || (tag == DT_SYMTAB && value != requireSection(".dynsym").address)) {
         throw new IOException("hides what is loaded");
       }
     }
   }
 
-  private ElfSectionReader.Section at(String section) throws IOException {
-    ElfSectionReader.Section found = sections.get(section);
-    if (found == null) {
-      throw new IOException("has no section " + section);
+  private ElfSectionReader.Section requireSection(String sectionName) throws IOException {
+    ElfSectionReader.Section section = sections.get(sectionName);
+    if (section == null) {
+      throw new IOException("has no section " + sectionName);
     }
-    return found;
+    return section;
   }
 
   /// What the first file has and the second does not explain, a line each; empty if they agree.
-  public static List<String> unexplained(byte[] one, byte[] other) {
+  public static List<String> findAdditions(byte[] file, byte[] reference) {
     try {
-      return new ElfSymbolAndStringComparer(one).beyond(new ElfSymbolAndStringComparer(other));
+      return new ElfSymbolAndStringComparer(file)
+          .findAdditionsOver(new ElfSymbolAndStringComparer(reference));
     } catch (IOException | RuntimeException e) {
       return List.of("its machine code cannot be read: " + e.getMessage());
     }
@@ -200,226 +203,244 @@ public final class ElfSymbolAndStringComparer {
 
   /// The few traits of a file that rarely change from one honest release to the next.
   ///
-  /// @param imports those that start processes, open sockets, or load or run other code
-  public record Signs(
+  /// @param riskyImports those that start processes, open sockets, or load or run other code
+  public record RiskIndicators(
       boolean readable,
-      Set<String> imports,
+      Set<String> riskyImports,
       Set<String> hosts,
       Set<String> libraries,
-      int constructors) {}
+      int constructorCount) {}
 
-  public static Signs signs(byte[] file) {
+  public static RiskIndicators scanRiskIndicators(byte[] file) {
     try {
-      ElfSymbolAndStringComparer code = new ElfSymbolAndStringComparer(file);
-      return new Signs(
+      ElfSymbolAndStringComparer elf = new ElfSymbolAndStringComparer(file);
+      return new RiskIndicators(
           true,
-          code.symbols(false).stream()
-              .filter(RISKY.asMatchPredicate())
+          elf.readDynamicSymbols(false).stream()
+              .filter(RISKY_IMPORT.asMatchPredicate())
               .collect(Collectors.toCollection(TreeSet::new)),
-          URL.matcher(code.text(""))
+          URL.matcher(elf.concatenateDataSections(""))
               .results()
               .map(url -> url.group(1).toLowerCase(Locale.ROOT))
               .collect(Collectors.toCollection(TreeSet::new)),
-          code.needed(),
+          elf.readNeededLibraries(),
           Stream.of(".init_array", ".preinit_array", ".ctors")
-                  .mapToInt(name -> code.content(name).limit())
+                  .mapToInt(name -> elf.readSection(name).limit())
                   .sum()
-              / (code.wide ? 8 : 4));
+              / (elf.is64Bit ? 8 : 4));
     } catch (IOException | RuntimeException _) {
-      return new Signs(false, Set.of(), Set.of(), Set.of(), 0);
+      return new RiskIndicators(false, Set.of(), Set.of(), Set.of(), 0);
     }
   }
 
   /// The known libraries that are linked into a file, each with its version if it shows.
-  public static Set<String> librariesIn(byte[] file) {
+  public static Set<String> findStaticLibraries(byte[] file) {
     try {
-      return new ElfSymbolAndStringComparer(file).libraries();
+      return new ElfSymbolAndStringComparer(file).detectStaticLibraries();
     } catch (IOException | RuntimeException _) {
       return Set.of();
     }
   }
 
   /// The libraries that a file loads, without the C and C++ libraries.
-  public static Set<String> neededBy(byte[] file) {
+  public static Set<String> findNeededLibraries(byte[] file) {
     try {
-      return new ElfSymbolAndStringComparer(file).needed();
+      return new ElfSymbolAndStringComparer(file).readNeededLibraries();
     } catch (IOException | RuntimeException _) {
       return Set.of();
     }
   }
 
-  private List<String> beyond(ElfSymbolAndStringComparer other) {
-    List<String> more = new ArrayList<>();
-    add(more, "contains ", libraries(), other.libraries());
-    add(more, "needs the library ", needed(), other.needed());
-    add(more, "exports ", symbols(true), other.symbols(true));
-    add(more, "imports ", symbols(false), other.symbols(false));
-    add(more, "has a section of another kind: ", kinds(), other.kinds());
-    BitSet known = other.parts();
-    boolean rust = other.isOfRust();
-    words().stream()
+  private List<String> findAdditionsOver(ElfSymbolAndStringComparer reference) {
+    List<String> additions = new ArrayList<>();
+    reportExtraNames(
+        additions, "contains ", detectStaticLibraries(), reference.detectStaticLibraries());
+    reportExtraNames(
+        additions, "needs the library ", readNeededLibraries(), reference.readNeededLibraries());
+    reportExtraNames(
+        additions, "exports ", readDynamicSymbols(true), reference.readDynamicSymbols(true));
+    reportExtraNames(
+        additions, "imports ", readDynamicSymbols(false), reference.readDynamicSymbols(false));
+    reportExtraNames(
+        additions,
+        "has a section of another kind: ",
+        describeWritableCodeSections(),
+        reference.describeWritableCodeSections());
+    BitSet knownNgrams = reference.collectNgrams();
+    boolean isRust = reference.isCompiledByRust();
+    extractWords().stream()
         .filter(word ->
-            rust
-                ? REACHES_OUT
-                    .matcher(withoutRust(word))
+            isRust
+                ? EXTERNAL_RESOURCE
+                    .matcher(stripRustPaths(word))
                     .results()
-                    .anyMatch(part -> !isMadeOf(part.group(), known))
-                : !isMadeOf(word, known))
-        .forEach(word -> more.add("has the text " + word));
-    return more;
+                    .anyMatch(match -> !consistsOfKnownNgrams(match.group(), knownNgrams))
+                : !consistsOfKnownNgrams(word, knownNgrams))
+        .forEach(word -> additions.add("has the text " + word));
+    return additions;
   }
 
-  private Set<String> libraries() {
-    String text = text(".dynstr");
-    Set<String> found = new TreeSet<>();
-    LIBRARIES.forEach((name, pattern) -> {
-      Matcher library = pattern.matcher(text);
-      if (library.find()) {
-        found.add((name + " " + library.group(1)).strip());
+  private Set<String> detectStaticLibraries() {
+    String text = concatenateDataSections(".dynstr");
+    Set<String> libraries = new TreeSet<>();
+    LIBRARY_SIGNATURES.forEach((name, pattern) -> {
+      Matcher matcher = pattern.matcher(text);
+      if (matcher.find()) {
+        libraries.add((name + " " + matcher.group(1)).strip());
       }
     });
-    return found;
+    return libraries;
   }
 
-  private static String withoutRust(String word) {
-    return OF_RUST.matcher(CARGO.matcher(word).replaceAll("")).replaceAll("");
+  private static String stripRustPaths(String word) {
+    return RUST_STDLIB_SYSTEM_PATH
+        .matcher(CARGO_PATH_PREFIX.matcher(word).replaceAll(""))
+        .replaceAll("");
   }
 
-  private static void add(List<String> more, String what, Set<String> one, Set<String> other) {
-    one.stream()
-        .filter(name -> !other.contains(name) && !OF_COMPILER.matcher(name).matches())
-        .forEach(name -> more.add(what + name));
+  private static void reportExtraNames(
+      List<String> additions, String messagePrefix, Set<String> names, Set<String> referenceNames) {
+    names.stream()
+        .filter(name -> !referenceNames.contains(name) && !TOOLCHAIN_SYMBOL.matcher(name).matches())
+        .forEach(name -> additions.add(messagePrefix + name));
   }
 
   /// Whether another file has each part of a word, but for a few that lie over a seam: some
   /// compilers put texts together without anything between them, in any order.
-  private static boolean isMadeOf(String word, BitSet known) {
-    int seams = 0;
-    int missing = 0;
-    for (int i = 0; i + PART <= word.length(); i++) {
-      if (known.get(part(word, i))) {
-        missing = 0;
-      } else if (missing++ == 0) {
-        seams++;
-      } else if (missing >= PART) {
+  private static boolean consistsOfKnownNgrams(String word, BitSet knownNgrams) {
+    int joinCount = 0;
+    int consecutiveMisses = 0;
+    for (int i = 0; i + NGRAM_CHARS <= word.length(); i++) {
+      if (knownNgrams.get(encodeNgram(word, i))) {
+        consecutiveMisses = 0;
+      } else if (consecutiveMisses++ == 0) {
+        joinCount++;
+      } else if (consecutiveMisses >= NGRAM_CHARS) {
         return false;
       }
     }
-    return seams <= word.length() / LONG_ENOUGH;
+    return joinCount <= word.length() / MIN_CHARS_PER_JOIN;
   }
 
-  private static int part(CharSequence text, int at) {
-    return text.charAt(at) << 21
-        | text.charAt(at + 1) << 14
-        | text.charAt(at + 2) << 7
-        | text.charAt(at + 3);
+  private static int encodeNgram(CharSequence text, int index) {
+    return text.charAt(index) << 21
+        | text.charAt(index + 1) << 14
+        | text.charAt(index + 2) << 7
+        | text.charAt(index + 3);
   }
 
   /// Every four characters in a row that its texts and instructions have, as the bits of a number.
-  private BitSet parts() {
-    BitSet parts = new BitSet(1 << 28);
-    Matcher texts = TEXT.matcher(text(".text"));
-    while (texts.find()) {
-      String text = texts.group();
-      for (int i = 0; i + PART <= text.length(); i++) {
-        parts.set(part(text, i));
+  private BitSet collectNgrams() {
+    BitSet ngrams = new BitSet(1 << 28);
+    Matcher matcher = PRINTABLE_STRING.matcher(concatenateDataSections(".text"));
+    while (matcher.find()) {
+      String text = matcher.group();
+      for (int i = 0; i + NGRAM_CHARS <= text.length(); i++) {
+        ngrams.set(encodeNgram(text, i));
       }
     }
-    return parts;
+    return ngrams;
   }
 
-  private ByteBuffer content(String section) {
-    ElfSectionReader.Section found = sections.get(section);
-    return ByteBuffer.wrap(found == null ? new byte[0] : found.content).order(order);
+  private ByteBuffer readSection(String sectionName) {
+    ElfSectionReader.Section section = sections.get(sectionName);
+    return ByteBuffer.wrap(section == null ? new byte[0] : section.content).order(byteOrder);
   }
 
-  private Set<String> needed() {
-    ByteBuffer entries = content(".dynamic");
-    Set<String> needed = new TreeSet<>();
-    while (entries.remaining() >= (wide ? 16 : 8)) {
-      long tag = wide ? entries.getLong() : entries.getInt();
-      long value = wide ? entries.getLong() : entries.getInt();
-      if (tag == NEEDED) {
+  private Set<String> readNeededLibraries() {
+    ByteBuffer entries = readSection(".dynamic");
+    Set<String> libraries = new TreeSet<>();
+    while (entries.remaining() >= (is64Bit ? 16 : 8)) {
+      long tag = is64Bit ? entries.getLong() : entries.getInt();
+      long value = is64Bit ? entries.getLong() : entries.getInt();
+      if (tag == DT_NEEDED) {
         // The system has a library by its first number alone.
         String library =
-            BundledLibrary.originalName(name((int) value))
+            BundledLibrary.originalName(readDynamicString((int) value))
                 .replaceFirst("(\\.so\\.\\d+)[.0-9a-z]+$", "$1");
         if (!SYSTEM_LIBRARY.matcher(library).matches()) {
-          needed.add(library);
+          libraries.add(library);
         }
-      } else if ((tag == RPATH || tag == RUNPATH)
-          && !GRAFTED_FOLDER.matcher(name((int) value)).matches()) {
-        needed.add("path " + name((int) value));
+      } else if ((tag == DT_RPATH || tag == DT_RUNPATH)
+          && !BUNDLED_LIBRARY_RPATH.matcher(readDynamicString((int) value)).matches()) {
+        libraries.add("path " + readDynamicString((int) value));
       }
     }
-    return needed;
+    return libraries;
   }
 
-  /// @param defined whether they are the file's own, or another's
-  private Set<String> symbols(boolean defined) {
-    ByteBuffer entries = content(".dynsym");
-    int size = wide ? 24 : 16;
+  /// @param selectExports whether they are the file's own, or another's
+  private Set<String> readDynamicSymbols(boolean selectExports) {
+    ByteBuffer entries = readSection(".dynsym");
+    int entrySize = is64Bit ? 24 : 16;
     Set<String> symbols = new TreeSet<>();
-    for (int at = size; at + size <= entries.limit(); at += size) {
-      boolean isDefined = entries.getShort(at + (wide ? 6 : 14)) != 0;
-      boolean weak = entries.get(at + (wide ? 4 : 12)) >> 4 == WEAK; // each file may have its own
-      String name = name(entries.getInt(at));
-      if (isDefined == defined && !(weak && defined) && !name.isEmpty()) {
+    for (int entryOffset = entrySize;
+        entryOffset + entrySize <= entries.limit();
+        entryOffset += entrySize) {
+      boolean isDefined = entries.getShort(entryOffset + (is64Bit ? 6 : 14)) != 0;
+      boolean isWeak =
+          entries.get(entryOffset + (is64Bit ? 4 : 12)) >> 4
+              == STB_WEAK; // each file may have its own
+      String name = readDynamicString(entries.getInt(entryOffset));
+      if (isDefined == selectExports && !(isWeak && selectExports) && !name.isEmpty()) {
         symbols.add(name.replaceFirst("^__(\\w+)_chk$", "$1")); // the same function, with checks
       }
     }
     return symbols;
   }
 
-  private String name(int start) {
-    return ElfSectionReader.name(content(".dynstr").array(), start, Integer.MAX_VALUE);
+  private String readDynamicString(int start) {
+    return ElfSectionReader.readCString(readSection(".dynstr").array(), start, Integer.MAX_VALUE);
   }
 
   /// Code that can be written, and data that can be run.
-  private Set<String> kinds() {
+  private Set<String> describeWritableCodeSections() {
     return sections.entrySet().stream()
-        .filter(section -> (section.getValue().flags & (WRITE | EXECUTE)) == (WRITE | EXECUTE))
+        .filter(section ->
+            (section.getValue().flags & (SHF_WRITE | SHF_EXECINSTR)) == (SHF_WRITE | SHF_EXECINSTR))
         .map(section -> section.getKey() + ", which can be written and run")
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Each release of Rust puts texts of its own into every file.
-  private boolean isOfRust() {
-    return new String(content(".comment").array(), StandardCharsets.ISO_8859_1).contains("rustc ");
+  private boolean isCompiledByRust() {
+    return new String(readSection(".comment").array(), StandardCharsets.ISO_8859_1)
+        .contains("rustc ");
   }
 
-  /// @param also one more section
-  private String text(String also) {
+  /// @param extraSectionName one more section
+  private String concatenateDataSections(String extraSectionName) {
     StringBuilder text = new StringBuilder();
     sections.forEach((name, section) -> {
-      if (name.equals(also) || isData(name, section)) {
+      if (name.equals(extraSectionName) || isDataSection(name, section)) {
         text.append(new String(section.content, StandardCharsets.ISO_8859_1)).append('\0');
       }
     });
     return text.toString();
   }
 
-  private static boolean isData(String name, ElfSectionReader.Section section) {
-    return (section.flags & (IN_MEMORY | EXECUTE)) == IN_MEMORY && !TABLES.matcher(name).matches();
+  private static boolean isDataSection(String name, ElfSectionReader.Section section) {
+    return (section.flags & (SHF_ALLOC | SHF_EXECINSTR)) == SHF_ALLOC
+        && !TOOLCHAIN_SECTION.matcher(name).matches();
   }
 
   /// The words of its texts, without places of the build.
-  private Set<String> words() {
-    return WORD.matcher(text(""))
+  private Set<String> extractWords() {
+    return WORD.matcher(concatenateDataSections(""))
         .results()
-        .map(word -> SIGNS.matcher(word.group()).replaceAll(""))
+        .map(match -> SURROUNDING_PUNCTUATION.matcher(match.group()).replaceAll(""))
         .filter(word ->
-            word.length() >= SHORTEST
-                && isText(word)
-                && !OF_CYTHON.matcher(word).find()
-                && (word.length() > LONGEST_PLACE
-                    || !OF_BUILD.matcher(word).matches()
-                    || HOST.matcher(word).find()))
+            word.length() >= MIN_WORD_CHARS
+                && looksLikeText(word)
+                && !CYTHON_VERSION_MARKER.matcher(word).find()
+                && (word.length() > MAX_SOURCE_PATH_CHARS
+                    || !BUILD_DEPENDENT_STRING.matcher(word).matches()
+                    || TOP_LEVEL_DOMAIN.matcher(word).find()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Numbers look like words now and then, though not like readable ones.
-  private static boolean isText(String word) {
+  private static boolean looksLikeText(String word) {
     return 3 * word.chars().filter(Character::isLetterOrDigit).count() >= 2L * word.length();
   }
 }

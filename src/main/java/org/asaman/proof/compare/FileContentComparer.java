@@ -15,93 +15,106 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.ArchiveDifference;
 
 /// Explains in what two contents differ: by what they are, else as text, else as bytes.
-record FileContentComparer(BoundedDifferenceCollector budget, boolean functions) {
-  private static final int MOST_DEPTH = 4;
+record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
+  private static final int MAX_NESTING_DEPTH = 4;
 
   /// One way to explain; it gives nothing where it finds nothing, and fails where a content is not
   /// what it seemed to be.
-  private interface Way {
-    List<ArchiveDifference> explain() throws IOException;
+  private interface ComparisonStrategy {
+    List<ArchiveDifference> findDifferences() throws IOException;
   }
 
   /// Explains two contents that differ.
   ///
-  /// @param told the path by which the member is told
+  /// @param displayPath the path by which the member is told
   /// @param path the path in the innermost archive
-  void explain(String told, String path, byte[] left, byte[] right, int depth) {
-    if ((depth < MOST_DEPTH && nested(told, path, left, right, depth))
-        || tried(() -> known(told, path, left, right))
-        || tried(() -> TextLineComparer.compare(told, left, right))) {
+  void reportDifferences(String displayPath, String path, byte[] left, byte[] right, int depth) {
+    if ((depth < MAX_NESTING_DEPTH && tryCompareAsArchives(displayPath, path, left, right, depth))
+        || tryStrategy(() -> compareKnownFormat(displayPath, path, left, right))
+        || tryStrategy(() -> TextLineComparer.compare(displayPath, left, right))) {
       return;
     }
-    int at = Math.max(0, Arrays.mismatch(left, right));
-    String leftBytes = DifferenceSnippets.hex(left, at);
-    String rightBytes = DifferenceSnippets.hex(right, at);
-    budget.add(
-        DifferenceSnippets.difference(
-            told, ArchiveDifference.Kind.BINARY, "byte " + at, leftBytes, rightBytes));
+    int mismatchOffset = Math.max(0, Arrays.mismatch(left, right));
+    String leftHex = DifferenceSnippets.formatHex(left, mismatchOffset);
+    String rightHex = DifferenceSnippets.formatHex(right, mismatchOffset);
+    collector.add(
+        DifferenceSnippets.createDifference(
+            displayPath,
+            ArchiveDifference.Kind.BINARY,
+            "byte " + mismatchOffset,
+            leftHex,
+            rightHex));
   }
 
-  private boolean tried(Way way) {
+  private boolean tryStrategy(ComparisonStrategy strategy) {
     try {
-      List<ArchiveDifference> found = way.explain();
-      found.forEach(budget::add);
-      return !found.isEmpty();
+      List<ArchiveDifference> differences = strategy.findDifferences();
+      differences.forEach(collector::add);
+      return !differences.isEmpty();
     } catch (IOException _) {
       return false;
     }
   }
 
-  private List<ArchiveDifference> known(String told, String path, byte[] left, byte[] right)
-      throws IOException {
-    if (path.matches("(.*/)?PKG-INFO|" + FileNameClassifier.DIST_INFO + "METADATA")) {
-      return MetadataHeaderComparer.compare(told, ArchiveDifference.Kind.METADATA, left, right);
+  private List<ArchiveDifference> compareKnownFormat(
+      String displayPath, String path, byte[] left, byte[] right) throws IOException {
+    if (path.matches("(.*/)?PKG-INFO|" + FileNameClassifier.DIST_INFO_REGEX + "METADATA")) {
+      return MetadataHeaderComparer.compare(
+          displayPath, ArchiveDifference.Kind.METADATA, left, right);
     }
-    if (path.matches(FileNameClassifier.DIST_INFO + "WHEEL")) {
-      return MetadataHeaderComparer.compare(told, ArchiveDifference.Kind.WHEEL, left, right);
+    if (path.matches(FileNameClassifier.DIST_INFO_REGEX + "WHEEL")) {
+      return MetadataHeaderComparer.compare(displayPath, ArchiveDifference.Kind.WHEEL, left, right);
     }
-    if (FileNameClassifier.endsWith(path, ".json")) {
-      return JsonFieldComparer.compare(told, left, right);
+    if (FileNameClassifier.endsWithIgnoreCase(path, ".json")) {
+      return JsonFieldComparer.compare(displayPath, left, right);
     }
-    List<ArchiveDifference> sections = ElfSectionComparer.compare(told, left, right);
-    return functions
+    List<ArchiveDifference> sectionDifferences =
+        ElfSectionComparer.compare(displayPath, left, right);
+    return comparesFunctions
         ? Stream.concat(
-                MachineCodeReportFactory.differences(told, left, right).stream(), sections.stream())
+                MachineCodeReportFactory.compareFunctions(displayPath, left, right).stream(),
+                sectionDifferences.stream())
             .toList()
-        : sections;
+        : sectionDifferences;
   }
 
   /// Looks into two nested archives; false if they are none, one of them cannot be read, or nothing
   /// was found.
-  private boolean nested(String told, String path, byte[] left, byte[] right, int depth) {
+  private boolean tryCompareAsArchives(
+      String displayPath, String path, byte[] left, byte[] right, int depth) {
     Optional<String> suffix =
-        FileNameClassifier.isZip(path) ? Optional.of(".zip") : FileNameClassifier.tarSuffix(path);
-    if ((suffix.isEmpty() && !FileNameClassifier.endsWith(path, ".gz"))
-        || !budget.mayOpenArchive()) {
+        FileNameClassifier.isZip(path)
+            ? Optional.of(".zip")
+            : FileNameClassifier.findTarSuffix(path);
+    if ((suffix.isEmpty() && !FileNameClassifier.endsWithIgnoreCase(path, ".gz"))
+        || !collector.tryReserveNestedArchive()) {
       return false;
     }
     if (suffix.isEmpty()) {
-      return unzipped(told, path, left, right, depth);
+      return tryCompareAsGzip(displayPath, path, left, right, depth);
     }
-    int before = budget.size();
-    try (DiffableArchive leftArchive = open(left, suffix.get());
-        DiffableArchive rightArchive = open(right, suffix.get())) {
+    int initialDifferenceCount = collector.size();
+    try (DiffableArchive leftArchive = openNestedArchive(left, suffix.get());
+        DiffableArchive rightArchive = openNestedArchive(right, suffix.get())) {
       ArchiveSimilarityLevel _ =
-          new ArchiveMemberListComparer(leftArchive, rightArchive, told, depth + 1, this)
+          new ArchiveMemberListComparer(leftArchive, rightArchive, displayPath, depth + 1, this)
               .compare(path.endsWith(".whl"));
     } catch (AsamanException _) {
-      return budget.size() > before;
+      return collector.size() > initialDifferenceCount;
     }
-    return budget.size() > before || budget.full();
+    return collector.size() > initialDifferenceCount || collector.isFull();
   }
 
-  private DiffableArchive open(byte[] content, String suffix) {
+  private DiffableArchive openNestedArchive(byte[] content, String suffix) {
     try {
       Path file = Files.createTempFile("asaman-", suffix);
       try {
         DiffableArchive archive =
-            DiffableArchive.open(Files.write(file, content), budget.nestedLimits());
-        archive.members.values().forEach(member -> budget.unpacked(member.digest().size()));
+            DiffableArchive.open(Files.write(file, content), collector.nestedLimits());
+        archive
+            .members
+            .values()
+            .forEach(member -> collector.addUnpackedBytes(member.digest().size()));
         return archive;
       } finally {
         Files.delete(file);
@@ -112,31 +125,37 @@ record FileContentComparer(BoundedDifferenceCollector budget, boolean functions)
   }
 
   /// Two single files that are packed by gzip.
-  private boolean unzipped(String told, String path, byte[] left, byte[] right, int depth) {
+  private boolean tryCompareAsGzip(
+      String displayPath, String path, byte[] left, byte[] right, int depth) {
     try (StrictGzipInputStream leftInput =
             new StrictGzipInputStream(new ByteArrayInputStream(left));
         StrictGzipInputStream rightInput =
             new StrictGzipInputStream(new ByteArrayInputStream(right))) {
-      byte[] leftContent = leftInput.readNBytes(DiffableArchive.MOST_BYTES);
-      byte[] rightContent = rightInput.readNBytes(DiffableArchive.MOST_BYTES);
+      byte[] leftContent = leftInput.readNBytes(DiffableArchive.MAX_MEMBER_BYTES);
+      byte[] rightContent = rightInput.readNBytes(DiffableArchive.MAX_MEMBER_BYTES);
       if (leftInput.read() >= 0 || rightInput.read() >= 0) {
         return false;
       }
-      budget.unpacked(leftContent.length + (long) rightContent.length);
+      collector.addUnpackedBytes(leftContent.length + (long) rightContent.length);
       String leftHeader = String.join(", ", leftInput.headerFields());
       String rightHeader = String.join(", ", rightInput.headerFields());
       if (!leftHeader.equals(rightHeader)) {
-        budget.add(
-            DifferenceSnippets.difference(
-                told, ArchiveDifference.Kind.ARCHIVE, "gzip header", leftHeader, rightHeader));
+        collector.add(
+            DifferenceSnippets.createDifference(
+                displayPath,
+                ArchiveDifference.Kind.ARCHIVE,
+                "gzip header",
+                leftHeader,
+                rightHeader));
       }
       if (Arrays.equals(leftContent, rightContent)) {
         return !leftHeader.equals(rightHeader);
       }
-      String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
-      explain(
-          told + "!/" + DisplayTextSanitizer.escape(inner),
-          inner,
+      String innerFileName =
+          path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
+      reportDifferences(
+          displayPath + "!/" + DisplayTextSanitizer.escape(innerFileName),
+          innerFileName,
           leftContent,
           rightContent,
           depth + 1);

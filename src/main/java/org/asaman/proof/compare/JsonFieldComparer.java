@@ -14,9 +14,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// JSON, such as an SBOM, by the paths of its fields.
-record JsonFieldComparer(PerFileDifferenceCollector found) {
-  private static final int MOST_BYTES = 16 << 20;
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]*");
+record JsonFieldComparer(PerFileDifferenceCollector differences) {
+  private static final int MAX_JSON_BYTES = 16 << 20;
+  private static final Pattern UNQUOTED_FIELD_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]*");
 
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -29,14 +29,14 @@ record JsonFieldComparer(PerFileDifferenceCollector found) {
   /// One difference for each value that differs; none if only the writing does.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
-    JsonFieldComparer fields =
+    JsonFieldComparer comparer =
         new JsonFieldComparer(new PerFileDifferenceCollector(member, ArchiveDifference.Kind.JSON));
-    fields.walk("$", read(left), read(right));
-    return fields.found.list("fields");
+    comparer.compareNodes("$", parseJson(left), parseJson(right));
+    return comparer.differences.finish("fields");
   }
 
-  private static JsonNode read(byte[] content) throws IOException {
-    if (content.length > MOST_BYTES) {
+  private static JsonNode parseJson(byte[] content) throws IOException {
+    if (content.length > MAX_JSON_BYTES) {
       throw new IOException("is too long for JSON");
     }
     try {
@@ -46,34 +46,35 @@ record JsonFieldComparer(PerFileDifferenceCollector found) {
     }
   }
 
-  private void walk(String path, @Nullable JsonNode left, @Nullable JsonNode right) {
+  private void compareNodes(String path, @Nullable JsonNode left, @Nullable JsonNode right) {
     if (left != null && right != null && left.isObject() && right.isObject()) {
       Set<String> names = new LinkedHashSet<>(left.propertyNames());
       names.addAll(right.propertyNames());
       for (String name : names) {
-        walk(extended(path, step(name)), left.get(name), right.get(name));
+        compareNodes(
+            appendPathSegment(path, formatPathSegment(name)), left.get(name), right.get(name));
       }
     } else if (left != null && right != null && left.isArray() && right.isArray()) {
       for (int i = 0; i < Math.max(left.size(), right.size()); i++) {
-        walk(extended(path, "[" + i + "]"), left.get(i), right.get(i));
+        compareNodes(appendPathSegment(path, "[" + i + "]"), left.get(i), right.get(i));
       }
     } else if (left == null || right == null || !left.equals(right)) {
-      found.add("field " + path, text(left), text(right));
+      differences.add("field " + path, formatValue(left), formatValue(right));
     }
   }
 
   /// A path that is too long to be told is not made longer.
-  private static String extended(String path, String step) {
-    return path.length() > DifferenceSnippets.MOST_CHARS
+  private static String appendPathSegment(String path, String segment) {
+    return path.length() > DifferenceSnippets.MAX_CHARS
         ? path
-        : path + step.substring(0, Math.min(step.length(), DifferenceSnippets.MOST_CHARS));
+        : path + segment.substring(0, Math.min(segment.length(), DifferenceSnippets.MAX_CHARS));
   }
 
-  private static String step(String name) {
-    return PLAIN.matcher(name).matches() ? "." + name : "[\"" + name + "\"]";
+  private static String formatPathSegment(String name) {
+    return UNQUOTED_FIELD_NAME.matcher(name).matches() ? "." + name : "[\"" + name + "\"]";
   }
 
-  private static String text(@Nullable JsonNode node) {
+  private static String formatValue(@Nullable JsonNode node) {
     return node == null ? "" : node.isString() ? node.stringValue() : node.toString();
   }
 }

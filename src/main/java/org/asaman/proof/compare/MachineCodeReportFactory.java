@@ -12,59 +12,65 @@ import org.asaman.proof.model.MachineCodeEquivalenceReport;
 
 /// Turns a comparison of machine code into what reports show.
 public final class MachineCodeReportFactory {
-  private static final int MOST_LISTED = 10;
-  private static final int COLUMN = 56;
+  private static final int MAX_LISTED_FUNCTIONS = 10;
+  private static final int COLUMN_WIDTH = 56;
 
   private MachineCodeReportFactory() {}
 
-  public static MachineCodeEquivalenceReport of(
-      ElfEquivalenceResult comparison, byte[] published, byte[] rebuilt) {
-    Set<String> libraries = new TreeSet<>();
-    if (!comparison.proven()) {
-      libraries.addAll(ElfSymbolAndStringComparer.librariesIn(published));
-      libraries.removeAll(ElfSymbolAndStringComparer.librariesIn(rebuilt));
+  public static MachineCodeEquivalenceReport createReport(
+      ElfEquivalenceResult comparison, byte[] publishedBytes, byte[] rebuiltBytes) {
+    Set<String> publishedOnlyLibraries = new TreeSet<>();
+    if (!comparison.isProven()) {
+      publishedOnlyLibraries.addAll(ElfSymbolAndStringComparer.findStaticLibraries(publishedBytes));
+      publishedOnlyLibraries.removeAll(
+          ElfSymbolAndStringComparer.findStaticLibraries(rebuiltBytes));
     }
     return new MachineCodeEquivalenceReport(
         Optional.ofNullable(comparison.cause()),
-        DifferenceSnippets.text(comparison.where()),
-        Optional.ofNullable(comparison.side()),
-        comparison.equalFunctions(),
-        comparison.rewrittenFunctions(),
-        comparison.totalFunctions(),
-        comparison.onlyPublished().size(),
-        List.copyOf(libraries));
+        DifferenceSnippets.abbreviate(comparison.location()),
+        Optional.ofNullable(comparison.unreadableSide()),
+        comparison.equalFunctionCount(),
+        comparison.rewrittenFunctionCount(),
+        comparison.totalFunctionCount(),
+        comparison.publishedOnlyFunctions().size(),
+        List.copyOf(publishedOnlyLibraries));
   }
 
   /// The first functions that differ, with their instructions side by side. `!` marks a difference.
-  public static List<ArchiveDifference> listings(String member, ElfEquivalenceResult comparison) {
-    String columns = "%s %-" + COLUMN + "s | %s";
-    return comparison.different().stream()
-        .limit(MOST_LISTED)
+  public static List<ArchiveDifference> formatFunctionDiffs(
+      String member, ElfEquivalenceResult comparison) {
+    String rowFormat = "%s %-" + COLUMN_WIDTH + "s | %s";
+    return comparison.differingFunctions().stream()
+        .limit(MAX_LISTED_FUNCTIONS)
         .map(function ->
-            DifferenceSnippets.difference(
+            DifferenceSnippets.createDifference(
                 member,
                 ArchiveDifference.Kind.ELF,
-                MachineCodeEquivalenceReport.FUNCTION + function.name(),
+                MachineCodeEquivalenceReport.FUNCTION_LOCATION_PREFIX + function.name(),
                 "",
                 "",
                 function.rows().stream()
                     .map(row ->
-                        columns.formatted(row.equal() ? " " : "!", row.published(), row.rebuilt()))
+                        rowFormat.formatted(
+                            row.equal() ? " " : "!", row.published(), row.rebuilt()))
                     .toList()))
         .toList();
   }
 
   /// The count of equal functions and the listings, as `asaman diff` shows them.
-  static List<ArchiveDifference> differences(String member, byte[] left, byte[] right) {
+  static List<ArchiveDifference> compareFunctions(String member, byte[] left, byte[] right) {
     ElfEquivalenceResult comparison = ElfEquivalenceProver.compare(left, right);
-    ArchiveDifference count =
-        DifferenceSnippets.difference(
+    ArchiveDifference summary =
+        DifferenceSnippets.createDifference(
             member,
             ArchiveDifference.Kind.ELF,
             "functions",
             "",
             "",
-            List.of(of(comparison, left, right).sentence("the first file", "the second file")));
-    return Stream.concat(Stream.of(count), listings(member, comparison).stream()).toList();
+            List.of(
+                createReport(comparison, left, right)
+                    .describe("the first file", "the second file")));
+    return Stream.concat(Stream.of(summary), formatFunctionDiffs(member, comparison).stream())
+        .toList();
   }
 }

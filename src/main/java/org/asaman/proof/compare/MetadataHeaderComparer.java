@@ -14,97 +14,101 @@ import org.asaman.proof.model.ArchiveDifference;
 
 /// METADATA, PKG-INFO and WHEEL, field by field.
 final class MetadataHeaderComparer {
-  private static final Pattern WORD = Pattern.compile("(^|-)[a-z]");
+  private static final Pattern WORD_START = Pattern.compile("(^|-)[a-z]");
 
   private MetadataHeaderComparer() {}
 
   /// One difference for each field that differs, one for the description after them.
   static List<ArchiveDifference> compare(
       String member, ArchiveDifference.Kind kind, byte[] left, byte[] right) throws IOException {
-    String leftBody = body(TextLineComparer.text(left));
-    String rightBody = body(TextLineComparer.text(right));
-    Map<String, List<String>> leftFields = fields(left);
-    Map<String, List<String>> rightFields = fields(right);
-    PerFileDifferenceCollector found = new PerFileDifferenceCollector(member, kind);
+    String leftBody = extractBody(TextLineComparer.decodeText(left));
+    String rightBody = extractBody(TextLineComparer.decodeText(right));
+    Map<String, List<String>> leftFields = parseFields(left);
+    Map<String, List<String>> rightFields = parseFields(right);
+    PerFileDifferenceCollector differences = new PerFileDifferenceCollector(member, kind);
     Set<String> names = new LinkedHashSet<>(leftFields.keySet());
     names.addAll(rightFields.keySet());
     for (String name : names) {
-      field(
+      compareField(
           "field " + name,
           leftFields.getOrDefault(name, List.of()),
           rightFields.getOrDefault(name, List.of()),
-          found);
+          differences);
     }
     if (!leftBody.equals(rightBody)) {
-      List<String> lines = TextLineComparer.diff(leftBody, rightBody);
-      found.add(
+      List<String> lines = TextLineComparer.formatUnifiedDiff(leftBody, rightBody);
+      differences.add(
           "description",
-          TextLineComparer.first('-', lines),
-          TextLineComparer.first('+', lines),
+          TextLineComparer.findFirstChangedLine('-', lines),
+          TextLineComparer.findFirstChangedLine('+', lines),
           lines);
     }
-    if (found.isEmpty()) {
+    if (differences.isEmpty()) {
       String leftOrder = String.join(", ", leftFields.keySet());
       String rightOrder = String.join(", ", rightFields.keySet());
       if (!leftOrder.equals(rightOrder)) {
-        found.add("field order", leftOrder, rightOrder);
+        differences.add("field order", leftOrder, rightOrder);
       }
     }
-    return found.list("fields");
+    return differences.finish("fields");
   }
 
   /// The values by the field's name in the usual spelling, in the order of the first of each.
-  private static Map<String, List<String>> fields(byte[] content) {
+  private static Map<String, List<String>> parseFields(byte[] content) {
     Map<String, List<String>> fields = new LinkedHashMap<>();
     for (PackageMetadataHeaders.Field field : PackageMetadataHeaders.parse(content).fields()) {
       fields
-          .computeIfAbsent(spelling(field.name()), _ -> new ArrayList<>())
+          .computeIfAbsent(normalizeFieldName(field.name()), _ -> new ArrayList<>())
           .add(field.value().strip());
     }
     return fields;
   }
 
   /// Such as `Requires-Dist`, however it is written.
-  private static String spelling(String name) {
-    return WORD.matcher(name.toLowerCase(Locale.ROOT))
-        .replaceAll(start -> start.group().toUpperCase(Locale.ROOT))
+  private static String normalizeFieldName(String name) {
+    return WORD_START
+        .matcher(name.toLowerCase(Locale.ROOT))
+        .replaceAll(match -> match.group().toUpperCase(Locale.ROOT))
         .replace("Url", "URL");
   }
 
-  private static void field(
-      String place, List<String> left, List<String> right, PerFileDifferenceCollector found) {
+  private static void compareField(
+      String location,
+      List<String> left,
+      List<String> right,
+      PerFileDifferenceCollector differences) {
     if (left.equals(right)) {
       return;
     }
-    List<String> removed = without(left, right);
-    List<String> added = without(right, left);
+    List<String> removedValues = subtract(left, right);
+    List<String> addedValues = subtract(right, left);
     if (left.size() > 1 || right.size() > 1) {
-      if (removed.isEmpty() && added.isEmpty()) {
-        List<String> same = List.of("the same values in another order");
-        found.add(place, String.join(", ", left), String.join(", ", right), same);
+      if (removedValues.isEmpty() && addedValues.isEmpty()) {
+        List<String> detailLines = List.of("the same values in another order");
+        differences.add(location, String.join(", ", left), String.join(", ", right), detailLines);
       } else {
-        found.add(place, removed, added);
+        differences.add(location, removedValues, addedValues);
       }
       return;
     }
     String leftValue = String.join("", left);
     String rightValue = String.join("", right);
-    boolean several = leftValue.contains("\n") || rightValue.contains("\n");
-    found.add(
-        place,
+    boolean isMultiline = leftValue.contains("\n") || rightValue.contains("\n");
+    differences.add(
+        location,
         leftValue,
         rightValue,
-        several ? TextLineComparer.diff(leftValue, rightValue) : List.of());
+        isMultiline ? TextLineComparer.formatUnifiedDiff(leftValue, rightValue) : List.of());
   }
 
   /// What is left of some values once each of others has taken one that is equal.
-  private static List<String> without(List<String> values, List<String> others) {
+  private static List<String> subtract(List<String> values, List<String> others) {
     Map<String, Integer> counts = new LinkedHashMap<>();
     others.forEach(other -> counts.merge(other, 1, Integer::sum));
     return values.stream().filter(value -> counts.merge(value, -1, Integer::sum) < 0).toList();
   }
 
-  private static String body(String text) {
+  private static String extractBody(String text) {
     String[] parts = text.split("\r?\n\r?\n", 2);
     return parts.length > 1 ? parts[1] : "";
   }

@@ -6,58 +6,64 @@ import org.asaman.proof.model.ArchiveDifference;
 
 /// What differs in one member, of which only so many places are told.
 final class PerFileDifferenceCollector {
-  static final int MOST_PLACES = 50;
-  private static final int MOST_TEXTS = 20;
+  static final int MAX_DIFFERENCES = 50;
+  private static final int MAX_VALUES_PER_SIDE = 20;
 
-  private final String member;
+  private final String memberPath;
   private final ArchiveDifference.Kind kind;
-  private final List<ArchiveDifference> told = new ArrayList<>();
-  private int more;
+  private final List<ArchiveDifference> differences = new ArrayList<>();
+  private int omittedCount;
 
-  PerFileDifferenceCollector(String member, ArchiveDifference.Kind kind) {
-    this.member = member;
+  PerFileDifferenceCollector(String memberPath, ArchiveDifference.Kind kind) {
+    this.memberPath = memberPath;
     this.kind = kind;
   }
 
   boolean isEmpty() {
-    return told.isEmpty();
+    return differences.isEmpty();
   }
 
-  void add(String place, String left, String right) {
-    add(place, left, right, List.of());
+  void add(String location, String left, String right) {
+    add(location, left, right, List.of());
   }
 
-  void add(String place, String left, String right, List<String> lines) {
-    if (told.size() < MOST_PLACES) {
-      told.add(DifferenceSnippets.difference(member, kind, place, left, right, lines));
+  void add(String location, String left, String right, List<String> lines) {
+    if (differences.size() < MAX_DIFFERENCES) {
+      differences.add(
+          DifferenceSnippets.createDifference(memberPath, kind, location, left, right, lines));
     } else {
-      more++;
+      omittedCount++;
     }
   }
 
   /// Adds a place that has several texts, of which only one side has these.
-  void add(String place, List<String> onlyLeft, List<String> onlyRight) {
+  void add(String location, List<String> onlyLeft, List<String> onlyRight) {
     List<String> lines = new ArrayList<>();
-    onlyLeft.stream().limit(MOST_TEXTS).forEach(text -> lines.add("-" + text));
-    onlyRight.stream().limit(MOST_TEXTS).forEach(text -> lines.add("+" + text));
-    int untold = onlyLeft.size() + onlyRight.size() - lines.size();
-    if (untold > 0) {
-      lines.add("and " + untold + " more");
+    onlyLeft.stream().limit(MAX_VALUES_PER_SIDE).forEach(text -> lines.add("-" + text));
+    onlyRight.stream().limit(MAX_VALUES_PER_SIDE).forEach(text -> lines.add("+" + text));
+    int omittedValueCount = onlyLeft.size() + onlyRight.size() - lines.size();
+    if (omittedValueCount > 0) {
+      lines.add("and " + omittedValueCount + " more");
     }
     String left = onlyLeft.isEmpty() ? "" : onlyLeft.getFirst();
     String right = onlyRight.isEmpty() ? "" : onlyRight.getFirst();
-    add(place, left, right, lines);
+    add(location, left, right, lines);
   }
 
   /// All that is told; the last entry says how much more there is.
   ///
-  /// @param places what the places are, such as `lines`
-  List<ArchiveDifference> list(String places) {
-    if (more > 0) {
-      told.add(
+  /// @param unitName what the places are, such as `lines`
+  List<ArchiveDifference> finish(String unitName) {
+    if (omittedCount > 0) {
+      differences.add(
           new ArchiveDifference(
-              member, kind, "more " + places, "", "", List.of(more + " more places differ")));
+              memberPath,
+              kind,
+              "more " + unitName,
+              "",
+              "",
+              List.of(omittedCount + " more places differ")));
     }
-    return told;
+    return differences;
   }
 }

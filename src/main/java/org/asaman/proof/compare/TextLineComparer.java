@@ -15,10 +15,10 @@ import org.asaman.proof.model.ArchiveDifference;
 
 /// Texts, line by line.
 public final class TextLineComparer {
-  private static final int MOST_BYTES = 8 << 20;
-  private static final int MOST_LINES_TO_ALIGN = 4000;
-  private static final int MOST_DETAIL = 50;
-  private static final int CONTEXT = 3;
+  private static final int MAX_TEXT_BYTES = 8 << 20;
+  private static final int MAX_LINES_TO_ALIGN = 4000;
+  private static final int MAX_DIFF_LINES = 50;
+  private static final int CONTEXT_LINES = 3;
 
   private TextLineComparer() {}
 
@@ -26,39 +26,46 @@ public final class TextLineComparer {
   /// diff.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
-    return differences(member, text(left), text(right));
+    return compareLines(member, decodeText(left), decodeText(right));
   }
 
   /// The same, with CRLF read as LF. Empty unless both files are texts.
-  public static List<ArchiveDifference> ignoringLineEnds(String member, byte[] left, byte[] right) {
+  public static List<ArchiveDifference> compareIgnoringLineEndings(
+      String member, byte[] left, byte[] right) {
     return ExceptionTranslator.tryRead(() ->
-            differences(
-                member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n")))
+            compareLines(
+                member,
+                decodeText(left).replace("\r\n", "\n"),
+                decodeText(right).replace("\r\n", "\n")))
         .orElse(List.of());
   }
 
-  private static List<ArchiveDifference> differences(String member, String left, String right) {
+  private static List<ArchiveDifference> compareLines(String member, String left, String right) {
     List<String> leftLines = List.of(left.split("\n", -1));
     List<String> rightLines = List.of(right.split("\n", -1));
-    PerFileDifferenceCollector found =
+    PerFileDifferenceCollector differences =
         new PerFileDifferenceCollector(member, ArchiveDifference.Kind.TEXT);
     if (leftLines.size() == rightLines.size()) {
       for (int i = 0; i < leftLines.size(); i++) {
         if (!leftLines.get(i).equals(rightLines.get(i))) {
-          found.add("line " + (i + 1), leftLines.get(i), rightLines.get(i));
+          differences.add("line " + (i + 1), leftLines.get(i), rightLines.get(i));
         }
       }
     } else {
-      for (List<String> hunk : hunks(leftLines, rightLines)) {
-        found.add(place(hunk), first('-', hunk), first('+', hunk), cut(hunk));
+      for (List<String> hunk : computeHunks(leftLines, rightLines)) {
+        differences.add(
+            formatLineRange(hunk),
+            findFirstChangedLine('-', hunk),
+            findFirstChangedLine('+', hunk),
+            truncateDiff(hunk));
       }
     }
-    return found.list("lines");
+    return differences.finish("lines");
   }
 
   /// UTF-8 without a NUL.
-  static String text(byte[] content) throws IOException {
-    if (content.length > MOST_BYTES) {
+  static String decodeText(byte[] content) throws IOException {
+    if (content.length > MAX_TEXT_BYTES) {
       throw new IOException("is too long for a text");
     }
     String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
@@ -69,15 +76,15 @@ public final class TextLineComparer {
   }
 
   /// The lines of a unified diff that say what became of one text.
-  static List<String> diff(String left, String right) {
-    return cut(
-        hunks(List.of(left.split("\n", -1)), List.of(right.split("\n", -1))).stream()
+  static List<String> formatUnifiedDiff(String left, String right) {
+    return truncateDiff(
+        computeHunks(List.of(left.split("\n", -1)), List.of(right.split("\n", -1))).stream()
             .flatMap(List::stream)
             .toList());
   }
 
   /// The first line of a diff that was removed (`-`) or added (`+`).
-  static String first(char sign, List<String> diff) {
+  static String findFirstChangedLine(char sign, List<String> diff) {
     return diff.stream()
         .filter(line -> line.charAt(0) == sign)
         .map(line -> line.substring(1))
@@ -85,9 +92,10 @@ public final class TextLineComparer {
         .orElse("");
   }
 
-  private static List<List<String>> hunks(List<String> left, List<String> right) {
+  private static List<List<String>> computeHunks(List<String> left, List<String> right) {
     List<String> lines =
-        UnifiedDiffUtils.generateUnifiedDiff("", "", left, patch(left, right), CONTEXT);
+        UnifiedDiffUtils.generateUnifiedDiff(
+            "", "", left, computePatch(left, right), CONTEXT_LINES);
     List<List<String>> hunks = new ArrayList<>();
     for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {
       if (line.startsWith("@@")) {
@@ -99,48 +107,56 @@ public final class TextLineComparer {
   }
 
   /// What is too long to be aligned is one change, from the first line that differs to the last.
-  private static Patch<String> patch(List<String> left, List<String> right) {
-    int shorter = Math.min(left.size(), right.size());
-    int start = 0;
-    while (start < shorter && left.get(start).equals(right.get(start))) {
-      start++;
+  private static Patch<String> computePatch(List<String> left, List<String> right) {
+    int minLineCount = Math.min(left.size(), right.size());
+    int commonPrefixLines = 0;
+    while (commonPrefixLines < minLineCount
+        && left.get(commonPrefixLines).equals(right.get(commonPrefixLines))) {
+      commonPrefixLines++;
     }
-    int end = 0;
-    while (end < shorter - start
-        && left.get(left.size() - 1 - end).equals(right.get(right.size() - 1 - end))) {
-      end++;
+    int commonSuffixLines = 0;
+    while (commonSuffixLines < minLineCount - commonPrefixLines
+        && left.get(left.size() - 1 - commonSuffixLines)
+            .equals(right.get(right.size() - 1 - commonSuffixLines))) {
+      commonSuffixLines++;
     }
-    List<String> removed = left.subList(start, left.size() - end);
-    List<String> added = right.subList(start, right.size() - end);
-    if (removed.size() + added.size() <= MOST_LINES_TO_ALIGN) {
+    List<String> removedLines = left.subList(commonPrefixLines, left.size() - commonSuffixLines);
+    List<String> addedLines = right.subList(commonPrefixLines, right.size() - commonSuffixLines);
+    if (removedLines.size() + addedLines.size() <= MAX_LINES_TO_ALIGN) {
       return DiffUtils.diff(left, right);
     }
     Patch<String> patch = new Patch<>();
-    patch.addDelta(new ChangeDelta<>(new Chunk<>(start, removed), new Chunk<>(start, added)));
+    patch.addDelta(
+        new ChangeDelta<>(
+            new Chunk<>(commonPrefixLines, removedLines),
+            new Chunk<>(commonPrefixLines, addedLines)));
     return patch;
   }
 
   /// The lines of the left text from the first change of a hunk to the last.
-  private static String place(List<String> hunk) {
-    int line = Integer.parseInt(hunk.getFirst().replaceFirst("@@ -(\\d+).*", "$1"));
-    int from = 0;
-    int to = 0;
-    for (String text : hunk.subList(1, hunk.size())) {
-      boolean added = text.charAt(0) == '+';
-      if (text.charAt(0) != ' ') {
-        from = from == 0 ? line : from;
-        to = added ? Math.max(to, line - 1) : line;
+  private static String formatLineRange(List<String> hunk) {
+    int lineNumber = Integer.parseInt(hunk.getFirst().replaceFirst("@@ -(\\d+).*", "$1"));
+    int firstChangedLine = 0;
+    int lastChangedLine = 0;
+    for (String diffLine : hunk.subList(1, hunk.size())) {
+      boolean isAdded = diffLine.charAt(0) == '+';
+      if (diffLine.charAt(0) != ' ') {
+        firstChangedLine = firstChangedLine == 0 ? lineNumber : firstChangedLine;
+        lastChangedLine = isAdded ? Math.max(lastChangedLine, lineNumber - 1) : lineNumber;
       }
-      line += added ? 0 : 1;
+      lineNumber += isAdded ? 0 : 1;
     }
-    return to <= from ? "line " + from : "lines " + from + "-" + to;
+    return lastChangedLine <= firstChangedLine
+        ? "line " + firstChangedLine
+        : "lines " + firstChangedLine + "-" + lastChangedLine;
   }
 
-  private static List<String> cut(List<String> lines) {
-    List<String> most = new ArrayList<>(lines.subList(0, Math.min(lines.size(), MOST_DETAIL)));
-    if (most.size() < lines.size()) {
-      most.add("…");
+  private static List<String> truncateDiff(List<String> lines) {
+    List<String> truncatedLines =
+        new ArrayList<>(lines.subList(0, Math.min(lines.size(), MAX_DIFF_LINES)));
+    if (truncatedLines.size() < lines.size()) {
+      truncatedLines.add("…");
     }
-    return most;
+    return truncatedLines;
   }
 }

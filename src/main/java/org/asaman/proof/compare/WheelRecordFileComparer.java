@@ -15,48 +15,49 @@ final class WheelRecordFileComparer {
 
   /// Tells rows of members that do not differ themselves, else how the files are written.
   ///
-  /// @param differing the paths of members that differ
+  /// @param differingPaths the paths of members that differ
   static List<ArchiveDifference> compare(
-      String member, byte[] left, byte[] right, Set<String> differing) {
-    Map<String, String> leftRows = rows(left);
-    Map<String, String> rightRows = rows(right);
-    PerFileDifferenceCollector found =
+      String member, byte[] left, byte[] right, Set<String> differingPaths) {
+    Map<String, String> leftRows = parseRows(left);
+    Map<String, String> rightRows = parseRows(right);
+    PerFileDifferenceCollector differences =
         new PerFileDifferenceCollector(member, ArchiveDifference.Kind.RECORD);
     Set<String> paths = new TreeSet<>(leftRows.keySet());
     paths.addAll(rightRows.keySet());
     paths.removeIf(path -> Objects.equals(leftRows.get(path), rightRows.get(path)));
     for (String path : paths) {
-      if (!differing.contains(path) || FileNameClassifier.isRecord(path)) {
-        found.add("row " + path, leftRows.getOrDefault(path, ""), rightRows.getOrDefault(path, ""));
+      if (!differingPaths.contains(path) || FileNameClassifier.isRecordFile(path)) {
+        differences.add(
+            "row " + path, leftRows.getOrDefault(path, ""), rightRows.getOrDefault(path, ""));
       }
     }
     List<String> leftOrder = leftRows.keySet().stream().filter(rightRows::containsKey).toList();
     List<String> rightOrder = rightRows.keySet().stream().filter(leftRows::containsKey).toList();
     if (!leftOrder.equals(rightOrder)) {
-      int at = 0;
-      while (leftOrder.get(at).equals(rightOrder.get(at))) {
-        at++;
+      int mismatchIndex = 0;
+      while (leftOrder.get(mismatchIndex).equals(rightOrder.get(mismatchIndex))) {
+        mismatchIndex++;
       }
-      found.add("row order", leftOrder.get(at), rightOrder.get(at));
+      differences.add("row order", leftOrder.get(mismatchIndex), rightOrder.get(mismatchIndex));
     }
-    if (found.isEmpty() && paths.isEmpty()) {
-      List<String> how = List.of("the same rows, other line ends or quotes");
-      found.add("form", left.length + " bytes", right.length + " bytes", how);
+    if (differences.isEmpty() && paths.isEmpty()) {
+      List<String> detailLines = List.of("the same rows, other line ends or quotes");
+      differences.add("form", left.length + " bytes", right.length + " bytes", detailLines);
     }
-    return found.list("rows");
+    return differences.finish("rows");
   }
 
   /// What stands after the path of each row, by the path; the last one counts of two.
-  private static Map<String, String> rows(byte[] content) {
+  private static Map<String, String> parseRows(byte[] content) {
     Map<String, String> rows = new LinkedHashMap<>();
     for (String line : new String(content, StandardCharsets.UTF_8).split("\r?\n")) {
-      int size = line.lastIndexOf(',');
-      int hash = size < 0 ? -1 : line.lastIndexOf(',', size - 1);
-      String path = hash < 0 ? line : line.substring(0, hash);
+      int sizeCommaIndex = line.lastIndexOf(',');
+      int hashCommaIndex = sizeCommaIndex < 0 ? -1 : line.lastIndexOf(',', sizeCommaIndex - 1);
+      String path = hashCommaIndex < 0 ? line : line.substring(0, hashCommaIndex);
       if (path.length() > 1 && path.startsWith("\"") && path.endsWith("\"")) {
         path = path.substring(1, path.length() - 1).replace("\"\"", "\"");
       }
-      rows.put(path, hash < 0 ? "" : line.substring(hash + 1));
+      rows.put(path, hashCommaIndex < 0 ? "" : line.substring(hashCommaIndex + 1));
     }
     return rows;
   }

@@ -12,48 +12,50 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Who makes a statement, and when.
 ///
-/// @param key signs it, if there is one
+/// @param signingKey signs it, if there is one
 /// @param program the name and version, such as `asaman 1.0.0`
-public record AttestationAuthor(Optional<SigningKey> key, String program, Instant time) {
-  private static final String UNSIGNED = ".intoto.json";
+public record AttestationAuthor(Optional<SigningKey> signingKey, String program, Instant time) {
+  private static final String UNSIGNED_SUFFIX = ".intoto.json";
 
-  public static AttestationAuthor now(Optional<SigningKey> key, String program) {
+  public static AttestationAuthor atCurrentTime(Optional<SigningKey> signingKey, String program) {
     return new AttestationAuthor(
-        key, program, Instant.now(Clock.systemUTC()).truncatedTo(ChronoUnit.SECONDS));
+        signingKey, program, Instant.now(Clock.systemUTC()).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /// How statements call the holder of a key.
-  static String id(VerifyingKey key) {
+  static String builderId(VerifyingKey key) {
     return "urn:asaman:builder:" + key.id();
   }
 
   /// The program's version alone.
-  String version() {
+  String programVersion() {
     return program.substring(program.indexOf(' ') + 1);
   }
 
-  String id() {
-    return key.map(own -> id(own.verifyingKey())).orElse("urn:asaman:builder:unsigned");
+  String builderId() {
+    return signingKey
+        .map(authorKey -> builderId(authorKey.verifyingKey()))
+        .orElse("urn:asaman:builder:unsigned");
   }
 
   /// Writes its id and its versions into a part of a statement.
-  void describe(ObjectNode node) {
-    node.put("id", id())
+  void writeIdentity(ObjectNode node) {
+    node.put("id", builderId())
         .putObject("version")
-        .put("asaman", version())
-        .put("rules", String.valueOf(FindingType.VERSION));
+        .put("asaman", programVersion())
+        .put("rules", String.valueOf(FindingType.RULES_VERSION));
   }
 
   /// What the files of this author are called after.
-  String name() {
-    return key.map(own -> own.verifyingKey().shortId()).orElse("unsigned");
+  String shortId() {
+    return signingKey.map(authorKey -> authorKey.verifyingKey().shortId()).orElse("unsigned");
   }
 
-  String text(InTotoStatement statement) {
-    return key.map(statement::sign).orElseGet(statement::toJson);
+  String serialize(InTotoStatement statement) {
+    return signingKey.map(statement::sign).orElseGet(statement::toJson);
   }
 
-  String suffix() {
-    return key.isPresent() ? InTotoStatement.SUFFIX : UNSIGNED;
+  String fileSuffix() {
+    return signingKey.isPresent() ? InTotoStatement.SUFFIX : UNSIGNED_SUFFIX;
   }
 }

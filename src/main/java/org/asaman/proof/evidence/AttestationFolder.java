@@ -26,132 +26,153 @@ import org.asaman.proof.recipe.RebuiltWheelInfo;
 /// any web server, others can use it as it is.
 public record AttestationFolder(Path root, AttestationAuthor author) {
   /// How the name of a built wheel ends that is beside the statement on it.
-  static final String WHEEL = ".whl";
+  static final String WHEEL_SUFFIX = ".whl";
 
-  static final String KEYS = "keys";
+  static final String KEYS_DIRECTORY = "keys";
 
   /// Where a statement on a wheel is, below the folder.
-  static String path(WheelName wheel, String kind, String name, String suffix) {
-    return folder(wheel) + "/" + kind + "-" + name + suffix;
+  static String attestationPath(WheelName wheel, String kind, String authorId, String suffix) {
+    return wheelDirectory(wheel) + "/" + kind + "-" + authorId + suffix;
   }
 
   /// Whether a file is called like the statements in such a folder.
-  static boolean isStatement(String name) {
+  static boolean isAttestationFileName(String name) {
     return name.matches("(build|rebuild|summary)-[0-9a-f]{16}\\.sigstore\\.json");
   }
 
   /// Where everything on a wheel is.
-  public static String folder(WheelName wheel) {
+  public static String wheelDirectory(WheelName wheel) {
     return wheel.name() + "/" + wheel.version() + "/" + wheel.fileName();
   }
 
   /// Adds a wheel of `asaman build`, with the wheel itself: others can then see what differs.
-  public void add(BuildRecord record, Path file) {
+  public void addBuildProvenance(BuildRecord record, Path file) {
     WheelName wheel = WheelName.parse(record.wheel().filename());
-    String text = author.text(SlsaProvenance.of(record, author));
-    write(path(wheel, SlsaProvenance.Kind.BUILD.word, author.name(), author.suffix()), text);
-    copy(path(wheel, SlsaProvenance.Kind.BUILD.word, author.name(), WHEEL), file);
-    index(wheel);
+    String text = author.serialize(SlsaProvenance.createBuildStatement(record, author));
+    write(
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), author.fileSuffix()),
+        text);
+    copyFile(
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), WHEEL_SUFFIX),
+        file);
+    writeIndexPages(wheel);
   }
 
   /// Adds what came of rebuilding a published wheel.
-  public void add(
+  public void addRebuildProvenance(
       RebuildRecipe recipe,
-      RebuiltWheelInfo rebuilt,
-      SlsaProvenance.Published published,
+      RebuiltWheelInfo rebuiltWheel,
+      SlsaProvenance.PublishedWheelComparison publishedWheel,
       Optional<TrustedBuilderVotes> votes) {
-    WheelName wheel = WheelName.parse(published.file());
-    String path = path(wheel, SlsaProvenance.Kind.REBUILD.word, author.name(), author.suffix());
-    String text = author.text(SlsaProvenance.of(recipe, rebuilt, published, author));
+    WheelName wheel = WheelName.parse(publishedWheel.fileName());
+    String path =
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.REBUILD.label, author.shortId(), author.fileSuffix());
+    String text =
+        author.serialize(
+            SlsaProvenance.createRebuildStatement(recipe, rebuiltWheel, publishedWheel, author));
     write(path, text);
-    TrustedBuilderVotes.File own = new TrustedBuilderVotes.File(path, Digest.ofUtf8(text).hash());
-    if (published.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
-      add(
+    TrustedBuilderVotes.AttestationStoreFile localProvenance =
+        new TrustedBuilderVotes.AttestationStoreFile(path, Digest.ofUtf8(text).hash());
+    if (publishedWheel.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
+      addVerificationSummary(
           wheel,
-          published.sha256(),
-          Optional.of(published.result()),
-          Optional.of(own),
+          publishedWheel.sha256(),
+          Optional.of(publishedWheel.result()),
+          Optional.of(localProvenance),
           votes,
-          published.repository());
+          publishedWheel.repositoryCheck());
     } else {
-      withdraw(wheel);
+      deleteVerificationSummary(wheel);
     }
   }
 
   /// Takes back an earlier summary on a wheel.
-  public void withdraw(WheelName wheel) {
-    if (Files.isDirectory(root.resolve(folder(wheel)))) {
-      delete(path(wheel, SlsaVerificationSummary.WORD, author.name(), author.suffix()));
-      index(wheel);
+  public void deleteVerificationSummary(WheelName wheel) {
+    if (Files.isDirectory(root.resolve(wheelDirectory(wheel)))) {
+      delete(
+          attestationPath(
+              wheel,
+              SlsaVerificationSummary.FILE_NAME_LABEL,
+              author.shortId(),
+              author.fileSuffix()));
+      writeIndexPages(wheel);
     }
   }
 
   /// Adds a file as it is, such as what another builder signed.
-  public void copy(String path, Path file) {
+  public void copyFile(String path, Path file) {
     write(path, out -> Files.copy(file, out));
   }
 
   /// Adds a summary on a published wheel that matches its source, unless its repository was asked
   /// for and is not verified.
   ///
-  /// @param result of the rebuild here, if there was one
-  /// @param own what was said of that rebuild
-  public void add(
+  /// @param rebuildResult of the rebuild here, if there was one
+  /// @param localProvenance what was said of that rebuild
+  public void addVerificationSummary(
       WheelName wheel,
       String sha256,
-      Optional<WheelMatchLevel> result,
-      Optional<TrustedBuilderVotes.File> own,
+      Optional<WheelMatchLevel> rebuildResult,
+      Optional<TrustedBuilderVotes.AttestationStoreFile> localProvenance,
       Optional<TrustedBuilderVotes> votes,
-      Optional<GitRepositoryCheckResult> repository) {
-    if (repository
-        .filter(outcome -> outcome.status() != GitRepositoryCheckResult.Status.VERIFIED)
+      Optional<GitRepositoryCheckResult> repositoryCheck) {
+    if (repositoryCheck
+        .filter(checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED)
         .isPresent()) {
-      withdraw(wheel);
+      deleteVerificationSummary(wheel);
       return;
     }
     InTotoStatement summary =
-        SlsaVerificationSummary.of(wheel, sha256, result, own, votes, repository, author);
+        SlsaVerificationSummary.createStatement(
+            wheel, sha256, rebuildResult, localProvenance, votes, repositoryCheck, author);
     write(
-        path(wheel, SlsaVerificationSummary.WORD, author.name(), author.suffix()),
-        author.text(summary));
-    index(wheel);
+        attestationPath(
+            wheel, SlsaVerificationSummary.FILE_NAME_LABEL, author.shortId(), author.fileSuffix()),
+        author.serialize(summary));
+    writeIndexPages(wheel);
   }
 
   /// Writes the statement on a wheel beside it.
-  public static void beside(Path wheel, BuildRecord record, AttestationAuthor author) {
-    String name = wheel.getFileName() + author.suffix();
+  public static void writeProvenanceNextToWheel(
+      Path wheel, BuildRecord record, AttestationAuthor author) {
+    String name = wheel.getFileName() + author.fileSuffix();
     new AttestationFolder(wheel.resolveSibling(""), author)
-        .write(name, author.text(SlsaProvenance.of(record, author)));
+        .write(name, author.serialize(SlsaProvenance.createBuildStatement(record, author)));
   }
 
   /// Writes the pages that lead to a wheel's statements, and the public key that they are checked
   /// with.
-  private void index(WheelName wheel) {
+  private void writeIndexPages(WheelName wheel) {
     author
-        .key()
-        .ifPresent(key -> write(KEYS + "/" + author.name() + ".pem", key.verifyingKey().toPem()));
-    List<String> parts = List.of(folder(wheel).split("/"));
-    for (int depth = 0; depth <= parts.size(); depth++) {
-      String folder = String.join("/", parts.subList(0, depth));
+        .signingKey()
+        .ifPresent(key ->
+            write(KEYS_DIRECTORY + "/" + author.shortId() + ".pem", key.verifyingKey().toPem()));
+    List<String> pathSegments = List.of(wheelDirectory(wheel).split("/"));
+    for (int depth = 0; depth <= pathSegments.size(); depth++) {
+      String directory = String.join("/", pathSegments.subList(0, depth));
       write(
-          Path.of(folder, AttestationHtmlPageFormatter.INDEX).toString(),
+          Path.of(directory, AttestationHtmlPageFormatter.INDEX_FILE_NAME).toString(),
           new AttestationHtmlPageFormatter(
-                  root.resolve(folder),
-                  parts.subList(0, depth),
-                  author.key().map(SigningKey::verifyingKey))
-              .of(list(folder)));
+                  root.resolve(directory),
+                  pathSegments.subList(0, depth),
+                  author.signingKey().map(SigningKey::verifyingKey))
+              .formatPage(listDirectory(directory)));
     }
   }
 
-  private List<String> list(String folder) {
-    try (Stream<Path> files = Files.list(root.resolve(folder))) {
+  private List<String> listDirectory(String directory) {
+    try (Stream<Path> files = Files.list(root.resolve(directory))) {
       return files
           .map(file -> file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
-          .filter(name -> !name.startsWith(".") && !name.equals(AttestationHtmlPageFormatter.INDEX))
+          .filter(name ->
+              !name.startsWith(".") && !name.equals(AttestationHtmlPageFormatter.INDEX_FILE_NAME))
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw failed(e);
+      throw createWriteError(e);
     }
   }
 
@@ -162,35 +183,36 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
   private void write(String path, AtomicFile.ContentWriter content) {
     Path target = root.resolve(path);
     try {
-      requireInside(target);
+      rejectSymlinkedParents(target);
       Files.createDirectories(target.resolveSibling(""));
       AtomicFile.writeWorldReadable(target, content);
     } catch (IOException e) {
-      throw failed(e);
+      throw createWriteError(e);
     }
   }
 
   /// A folder that came with a project may hold links to anywhere.
-  private void requireInside(Path target) {
-    Path folder = root;
-    for (Path part : root.relativize(target)) {
-      if (!folder.equals(root) && Files.isSymbolicLink(folder)) {
-        throw AsamanException.badFile(folder, "is a link to another place", Hint.of("remove it"));
+  private void rejectSymlinkedParents(Path target) {
+    Path directory = root;
+    for (Path segment : root.relativize(target)) {
+      if (!directory.equals(root) && Files.isSymbolicLink(directory)) {
+        throw AsamanException.badFile(
+            directory, "is a link to another place", Hint.of("remove it"));
       }
-      folder = folder.resolve(part);
+      directory = directory.resolve(segment);
     }
   }
 
   private void delete(String path) {
     try {
-      requireInside(root.resolve(path));
+      rejectSymlinkedParents(root.resolve(path));
       Files.deleteIfExists(root.resolve(path));
     } catch (IOException e) {
-      throw failed(e);
+      throw createWriteError(e);
     }
   }
 
-  private AsamanException failed(IOException e) {
+  private AsamanException createWriteError(IOException e) {
     return AsamanException.badFile(root, "cannot be written", e, Hint.of("name another folder"));
   }
 }

@@ -15,77 +15,85 @@ import tools.jackson.databind.JsonNode;
 /// The page of a folder of evidence: what is there, how to use it with asaman, and the commands
 /// that check it without.
 ///
-/// @param folder with the files
-/// @param parts of its path below the top
-/// @param key of who makes the page
-record AttestationHtmlPageFormatter(Path folder, List<String> parts, Optional<VerifyingKey> key) {
-  static final String INDEX = "index.html";
-  private static final String SUMMARY = SlsaVerificationSummary.WORD + "-";
-  private static final String BUILD = SlsaProvenance.Kind.BUILD.word + "-";
+/// @param directory with the files
+/// @param pathSegments of its path below the top
+/// @param authorKey of who makes the page
+record AttestationHtmlPageFormatter(
+    Path directory, List<String> pathSegments, Optional<VerifyingKey> authorKey) {
+  static final String INDEX_FILE_NAME = "index.html";
+  private static final String SUMMARY_PREFIX = SlsaVerificationSummary.FILE_NAME_LABEL + "-";
+  private static final String BUILD_PREFIX = SlsaProvenance.BuildType.BUILD.label + "-";
 
-  /// @param names of what is in the folder; folders end in a slash
-  String of(List<String> names) {
-    String title = parts.isEmpty() ? "Rebuilt Python wheels" : String.join(" / ", parts);
+  /// @param fileNames of what is in the folder; folders end in a slash
+  String formatPage(List<String> fileNames) {
+    String title =
+        pathSegments.isEmpty() ? "Rebuilt Python wheels" : String.join(" / ", pathSegments);
     String links =
-        names.stream()
-            .filter(name -> !name.equals(AttestationFolder.KEYS + "/"))
-            .map(name ->
+        fileNames.stream()
+            .filter(fileName -> !fileName.equals(AttestationFolder.KEYS_DIRECTORY + "/"))
+            .map(fileName ->
                 "<li><a href=\"%s\">%s</a>%s</li>\n"
                     .formatted(
-                        escaped(name.endsWith("/") ? name + INDEX : name),
-                        escaped(name),
-                        what(name)))
+                        escapeHtml(fileName.endsWith("/") ? fileName + INDEX_FILE_NAME : fileName),
+                        escapeHtml(fileName),
+                        describeAttestation(fileName)))
             .collect(Collectors.joining());
-    String more =
-        parts.isEmpty()
-            ? key.map(AttestationHtmlPageFormatter::settings).orElse("")
-            : names.stream()
-                .filter(name -> name.endsWith(InTotoStatement.SUFFIX))
-                .map(this::check)
+    String instructionsHtml =
+        pathSegments.isEmpty()
+            ? authorKey.map(AttestationHtmlPageFormatter::formatTrustInstructions).orElse("")
+            : fileNames.stream()
+                .filter(fileName -> fileName.endsWith(InTotoStatement.SUFFIX))
+                .map(this::formatCosignInstructions)
                 .collect(Collectors.joining());
     return ClasspathResources.text("proof/evidence/evidence.html")
         .formatted(
-            escaped(title),
-            SharedHtmlStylesheet.css(),
-            "../".repeat(parts.size()) + INDEX,
-            parts.isEmpty() ? "" : "<nav><a href=\"../" + INDEX + "\">Parent folder</a></nav>\n",
-            escaped(parts.size() == 3 ? parts.getLast() : title),
+            escapeHtml(title),
+            SharedHtmlStylesheet.loadCss(),
+            "../".repeat(pathSegments.size()) + INDEX_FILE_NAME,
+            pathSegments.isEmpty()
+                ? ""
+                : "<nav><a href=\"../" + INDEX_FILE_NAME + "\">Parent folder</a></nav>\n",
+            escapeHtml(pathSegments.size() == 3 ? pathSegments.getLast() : title),
             links,
-            more);
+            instructionsHtml);
   }
 
   /// What a statement says, in a few words.
-  private String what(String name) {
-    if (!name.endsWith(InTotoStatement.SUFFIX)) {
+  private String describeAttestation(String fileName) {
+    if (!fileName.endsWith(InTotoStatement.SUFFIX)) {
       return "";
     }
     try {
       JsonNode predicate =
-          InTotoStatement.readUnverified(Files.readAllBytes(folder.resolve(name))).predicate();
+          InTotoStatement.readUnverified(Files.readAllBytes(directory.resolve(fileName)))
+              .predicate();
       String result =
           InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/result");
-      String repository =
+      String repositoryResult =
           InTotoStatement.stringAt(
               predicate, "/runDetails/byproducts/0/annotations/repository/result");
       return "<br>"
-          + (name.startsWith(SUMMARY)
+          + (fileName.startsWith(SUMMARY_PREFIX)
               ? "The published wheel matches its source distribution"
-              : name.startsWith(BUILD)
+              : fileName.startsWith(BUILD_PREFIX)
                   ? "How the wheel was built"
-                  : "How the wheel was rebuilt. Result: <b>" + escaped(result) + "</b>")
-          + (repository.isEmpty() ? "" : ". Repository: <b>" + escaped(repository) + "</b>")
-          + (isOwn(name) ? "" : " (signed by another builder)");
+                  : "How the wheel was rebuilt. Result: <b>" + escapeHtml(result) + "</b>")
+          + (repositoryResult.isEmpty()
+              ? ""
+              : ". Repository: <b>" + escapeHtml(repositoryResult) + "</b>")
+          + (hasAuthorKeyId(fileName) ? "" : " (signed by another builder)");
     } catch (IOException | AttestationRejectedException _) {
       return "<br>cannot be read";
     }
   }
 
-  private boolean isOwn(String name) {
-    return key.filter(own -> name.endsWith("-" + own.shortId() + InTotoStatement.SUFFIX))
+  private boolean hasAuthorKeyId(String fileName) {
+    return authorKey
+        .filter(key -> fileName.endsWith("-" + key.shortId() + InTotoStatement.SUFFIX))
         .isPresent();
   }
 
-  private static String settings(VerifyingKey key) {
+  private static String formatTrustInstructions(VerifyingKey authorKey) {
     return """
     <h3>Use these results</h3>
     <p>If you trust who signed them, add this to your <code>pyproject.toml</code>. asaman then rebuilds only what is missing.</p>
@@ -97,21 +105,22 @@ record AttestationHtmlPageFormatter(Path folder, List<String> parts, Optional<Ve
     key = "%s"
     evidence = "the address of this page"</pre>
     """
-        .formatted(key);
+        .formatted(authorKey);
   }
 
   /// How to check one statement, called `KIND-KEY.sigstore.json`, with cosign.
-  private String check(String name) {
-    String start = name.replaceFirst("-.*", "-");
-    if (!isOwn(name)) {
+  private String formatCosignInstructions(String fileName) {
+    String kindPrefix = fileName.replaceFirst("-.*", "-");
+    if (!hasAuthorKeyId(fileName)) {
       return ""; // others publish their keys themselves
     }
-    String pem = name.substring(start.length()).replace(InTotoStatement.SUFFIX, ".pem");
-    String file =
-        start.equals(SUMMARY)
-            ? parts.getLast()
-            : start.equals(BUILD)
-                ? name.replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL)
+    String keyFileName =
+        fileName.substring(kindPrefix.length()).replace(InTotoStatement.SUFFIX, ".pem");
+    String subjectArgument =
+        kindPrefix.equals(SUMMARY_PREFIX)
+            ? pathSegments.getLast()
+            : kindPrefix.equals(BUILD_PREFIX)
+                ? fileName.replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL_SUFFIX)
                 : "--check-claims=false"; // nobody else has the rebuilt wheel
     return """
     <h3>Check %1$s</h3>
@@ -122,19 +131,21 @@ record AttestationHtmlPageFormatter(Path folder, List<String> parts, Optional<Ve
       %6$s</pre>
     """
         .formatted(
-            escaped(name),
-            AttestationFolder.KEYS,
-            escaped(pem),
-            file.startsWith("-")
+            escapeHtml(fileName),
+            AttestationFolder.KEYS_DIRECTORY,
+            escapeHtml(keyFileName),
+            subjectArgument.startsWith("-")
                 ? ""
-                : start.equals(SUMMARY)
+                : kindPrefix.equals(SUMMARY_PREFIX)
                     ? ", and the wheel as pip downloads it"
                     : ", and the wheel above",
-            start.equals(SUMMARY) ? SlsaVerificationSummary.TYPE : SlsaProvenance.TYPE,
-            escaped(file));
+            kindPrefix.equals(SUMMARY_PREFIX)
+                ? SlsaVerificationSummary.PREDICATE_TYPE
+                : SlsaProvenance.PREDICATE_TYPE,
+            escapeHtml(subjectArgument));
   }
 
-  private static String escaped(String text) {
+  private static String escapeHtml(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
   }
 }

@@ -26,7 +26,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.
 public final class AuditEvidenceArchiveWriter {
-  private static final String SIGNED =
+  private static final String SIGNATURE_INSTRUCTIONS =
       """
       SHA256SUMS is signed. Get the public key from who gave you this archive, in another way than
       this one, and compare it with the one in evidence/keys. Then run:
@@ -39,93 +39,96 @@ public final class AuditEvidenceArchiveWriter {
 
   private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
   private final List<SbomWheelWithBuildInputs> wheels = new ArrayList<>();
-  private final Source source;
+  private final SdistFetcher sdistFetcher;
   private final DiskCacheStore store;
-  private final Path folder;
+  private final Path attestationDirectory;
   private final AttestationAuthor author;
 
   /// Where files come from that are named by their hashes.
-  public interface Source {
+  public interface SdistFetcher {
     /// Empty if the file cannot be downloaded.
-    Optional<Path> file(String project, String name, String sha256, Optional<URI> url);
+    Optional<Path> fetch(String project, String name, String sha256, Optional<URI> url);
   }
 
-  public AuditEvidenceArchiveWriter(DiskCacheStore store, Source source, AttestationAuthor author) {
+  public AuditEvidenceArchiveWriter(
+      DiskCacheStore store, SdistFetcher sdistFetcher, AttestationAuthor author) {
     this.store = store;
-    this.source = source;
+    this.sdistFetcher = sdistFetcher;
     this.author = author;
-    this.folder = store.createTempFolder("evidence");
+    this.attestationDirectory = store.createTempFolder("evidence");
   }
 
   /// Where the statements on the wheels are put.
-  public AttestationFolder statements() {
-    return new AttestationFolder(folder, author);
+  public AttestationFolder attestations() {
+    return new AttestationFolder(attestationDirectory, author);
   }
 
-  public void add(String name, String text) {
+  public void addTextFile(String name, String text) {
     members.put(name, CanonicalZipWriter.Content.of(text.getBytes(UTF_8)));
   }
 
   /// Adds a wheel, with its source distribution if that is known.
-  public void add(SbomWheelWithBuildInputs shipped, String filename) {
-    wheels.add(shipped);
-    shipped
+  public void addWheel(SbomWheelWithBuildInputs wheelWithInputs, String filename) {
+    wheels.add(wheelWithInputs);
+    wheelWithInputs
         .wheel()
         .file()
         .ifPresent(file -> members.put("wheels/" + filename, () -> Files.newInputStream(file)));
-    shipped
+    wheelWithInputs
         .sdist()
         .ifPresent(sdist ->
-            source
-                .file(shipped.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
+            sdistFetcher
+                .fetch(
+                    wheelWithInputs.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
                 .ifPresent(file ->
                     members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
   }
 
   /// Writes the archive; the same content gives the same bytes.
   ///
-  /// @param results a line for each wheel
-  public void write(Path target, List<String> results, long epochSecond)
+  /// @param resultLines a line for each wheel
+  public void write(Path target, List<String> resultLines, long epochSecond)
       throws InterruptedException {
-    try (Stream<Path> statements = Files.walk(folder)) {
-      statements
+    try (Stream<Path> attestationFiles = Files.walk(attestationDirectory)) {
+      attestationFiles
           .filter(Files::isRegularFile)
           .forEach(file ->
               members.put(
-                  "evidence/" + PortablePath.relativize(folder, file),
+                  "evidence/" + PortablePath.relativize(attestationDirectory, file),
                   () -> Files.newInputStream(file)));
-      add(
+      addTextFile(
           "bom.cdx.json",
           new CycloneDxSbomGenerator(
-                  CycloneDxSbomGenerator.Application.in(Path.of(""), "application"), wheels)
-              .text(author.version(), Optional.of(author.time())));
-      add(
+                  CycloneDxSbomGenerator.Application.fromPyproject(Path.of(""), "application"),
+                  wheels)
+              .toJson(author.programVersion(), Optional.of(author.time())));
+      addTextFile(
           "README.txt",
           ClasspathResources.text("proof/evidence/readme.txt")
               .formatted(
-                  results.stream().map(line -> "    " + line).collect(Collectors.joining("\n")),
-                  author.key().isPresent()
-                      ? SIGNED.replace("KEY.pem", author.name() + ".pem")
+                  resultLines.stream().map(line -> "    " + line).collect(Collectors.joining("\n")),
+                  author.signingKey().isPresent()
+                      ? SIGNATURE_INSTRUCTIONS.replace("KEY.pem", author.shortId() + ".pem")
                       : "This archive is not signed."));
-      StringBuilder sums = new StringBuilder();
+      StringBuilder checksums = new StringBuilder();
       for (var member : members.entrySet()) {
         try (InputStream in = member.getValue().open()) {
           String hash = Digest.copyAndHash(in, java.io.OutputStream.nullOutputStream()).hash();
-          sums.append(hash + "  " + member.getKey() + "\n");
+          checksums.append(hash + "  " + member.getKey() + "\n");
         }
       }
-      add("SHA256SUMS", sums.toString());
+      addTextFile("SHA256SUMS", checksums.toString());
       author
-          .key()
+          .signingKey()
           .ifPresent(key -> {
-            byte[] signature = key.sign(sums.toString().getBytes(UTF_8));
+            byte[] signature = key.sign(checksums.toString().getBytes(UTF_8));
             members.put("SHA256SUMS.sig", CanonicalZipWriter.Content.of(signature));
           });
       List<CanonicalZipWriter.Item> items = new ArrayList<>();
       members.forEach((name, content) -> items.add(new CanonicalZipWriter.Item(name, content)));
-      Path whole = store.createTempFolder("archive").resolve("evidence.zip");
-      CanonicalZipWriter.write(whole, items, epochSecond);
-      AtomicFile.write(target, out -> Files.copy(whole, out));
+      Path temporaryArchive = store.createTempFolder("archive").resolve("evidence.zip");
+      CanonicalZipWriter.write(temporaryArchive, items, epochSecond);
+      AtomicFile.write(target, out -> Files.copy(temporaryArchive, out));
     } catch (IOException e) {
       throw AsamanException.badFile(
           target, "cannot be written", e, Hint.of("name another file with -o"));

@@ -51,58 +51,63 @@ public final class CycloneDxSbomGenerator {
   private static final String APPLICATION = "application";
 
   /// Longer ones are texts, not names.
-  private static final int LONGEST_LICENCE = 100;
+  private static final int MAX_LICENSE_NAME_CHARS = 100;
 
   private final Application application;
-  private final Map<SbomPythonPackage, SbomComponent> packages = new HashMap<>();
-  private final Map<SbomPythonPackage, List<Requirement>> declared = new HashMap<>();
-  private final Map<SbomWheelWithBuildInputs, EmbeddedLibraryAndCrateFinder> wheels =
+  private final Map<SbomPythonPackage, SbomComponent> componentByPackage = new HashMap<>();
+  private final Map<SbomPythonPackage, List<Requirement>> declaredRequirements = new HashMap<>();
+  private final Map<SbomWheelWithBuildInputs, EmbeddedLibraryAndCrateFinder> contentsByWheel =
       new LinkedHashMap<>();
 
   /// The libraries and crates of all wheels, by their references in the document.
-  private final SortedMap<String, SbomComponent> embedded = new TreeMap<>();
+  private final SortedMap<String, SbomComponent> embeddedComponents = new TreeMap<>();
 
   /// The application that the wheels belong to. Its version is empty if it states none.
   ///
   /// @param requirements the dependencies that it declares, with their extras
   public record Application(String name, String version, List<Requirement> requirements) {
     /// Reads the `pyproject.toml` of a folder. Without a name there, the application is called
-    /// `fallback`.
-    public static Application in(Path folder, String fallback) {
+    /// `fallbackName`.
+    public static Application fromPyproject(Path directory, String fallbackName) {
       return new Application(
-          FirstPartyProjectDetector.readName(folder).map(ProjectName::value).orElse(fallback),
-          FirstPartyProjectDetector.readVersion(folder).map(Version::toString).orElse(""),
-          FirstPartyProjectDetector.readDependencies(folder));
+          FirstPartyProjectDetector.readName(directory)
+              .map(ProjectName::value)
+              .orElse(fallbackName),
+          FirstPartyProjectDetector.readVersion(directory).map(Version::toString).orElse(""),
+          FirstPartyProjectDetector.readDependencies(directory));
     }
   }
 
   /// Reads the wheels. Their files are not needed afterwards.
-  public CycloneDxSbomGenerator(Application application, List<SbomWheelWithBuildInputs> shipped)
+  public CycloneDxSbomGenerator(
+      Application application, List<SbomWheelWithBuildInputs> shippedWheels)
       throws InterruptedException {
     this.application = application;
-    Map<String, SbomWheelWithBuildInputs> byReference = new TreeMap<>();
-    shipped.forEach(wheel -> byReference.putIfAbsent(wheel.wheel().id(), wheel));
-    List<SbomWheelWithBuildInputs> sorted = List.copyOf(byReference.values());
+    Map<String, SbomWheelWithBuildInputs> wheelsByBomRef = new TreeMap<>();
+    shippedWheels.forEach(wheel -> wheelsByBomRef.putIfAbsent(wheel.wheel().bomRef(), wheel));
+    List<SbomWheelWithBuildInputs> sortedWheels = List.copyOf(wheelsByBomRef.values());
     Iterator<EmbeddedLibraryAndCrateFinder> contents =
         ParallelTasks.map(
                 Runtime.getRuntime().availableProcessors(),
-                sorted,
+                sortedWheels,
                 EmbeddedLibraryAndCrateFinder::new)
             .iterator();
-    for (SbomWheelWithBuildInputs wheel : sorted) {
-      wheels.put(wheel, contents.next());
-      declared.put(
+    for (SbomWheelWithBuildInputs wheel : sortedWheels) {
+      contentsByWheel.put(wheel, contents.next());
+      declaredRequirements.put(
           wheel.wheel(),
           wheel.wheel().file().map(WheelMetadataReader::readRequirements).orElse(List.of()));
-      Stream.concat(Stream.of(wheel.wheel()), wheel.tools().stream())
-          .forEach(part -> packages.computeIfAbsent(part, CycloneDxSbomGenerator::component));
+      Stream.concat(Stream.of(wheel.wheel()), wheel.buildTools().stream())
+          .forEach(pythonPackage ->
+              componentByPackage.computeIfAbsent(
+                  pythonPackage, CycloneDxSbomGenerator::toComponent));
     }
     // Only some wheels say the licence of a crate, or that they do not ship it.
-    wheels.values().stream()
-        .flatMap(content -> content.all().stream())
+    contentsByWheel.values().stream()
+        .flatMap(content -> content.components().stream())
         .forEach(component ->
-            embedded.merge(
-                reference(component),
+            embeddedComponents.merge(
+                toBomRef(component),
                 component,
                 (first, second) ->
                     (first.shipped() ? first : second)
@@ -113,7 +118,7 @@ public final class CycloneDxSbomGenerator {
   /// The libraries that no scanner can match, as they have no CPE and no package of a Linux
   /// distribution.
   public List<String> librariesWithoutCpe() {
-    return embedded.values().stream()
+    return embeddedComponents.values().stream()
         .filter(SbomComponent::lacksCpe)
         .map(component ->
             component.name() + (component.version().isEmpty() ? " (version unknown)" : ""))
@@ -125,57 +130,58 @@ public final class CycloneDxSbomGenerator {
   /// The wheels with machine code. Their builds may have linked code statically that no component
   /// names.
   public List<SbomPythonPackage> wheelsWithMachineCode() {
-    return wheels.entrySet().stream()
+    return contentsByWheel.entrySet().stream()
         .filter(entry -> entry.getValue().hasMachineCode())
         .map(entry -> entry.getKey().wheel())
         .toList();
   }
 
   /// Renders the document. It depends only on the wheels and on these arguments.
-  public String text(String asamanVersion, Optional<Instant> time) {
+  public String toJson(String asamanVersion, Optional<Instant> time) {
     ObjectNode document =
         JSON.createObjectNode()
             .put("bomFormat", "CycloneDX")
             .put("specVersion", "1.6")
             .put("version", 1);
     ObjectNode metadata = document.putObject("metadata");
-    time.ifPresent(moment -> metadata.put("timestamp", moment.toString()));
-    write(
+    time.ifPresent(timestamp -> metadata.put("timestamp", timestamp.toString()));
+    writeComponent(
         metadata.putObject("tools").putArray("components").addObject(),
         APPLICATION,
         SbomComponent.of("asaman", asamanVersion, ""));
-    write(
+    writeComponent(
             metadata.putObject("component"),
             APPLICATION,
             SbomComponent.of(application.name(), application.version(), ""))
         .put("bom-ref", APPLICATION);
 
     ArrayNode components = document.putArray("components");
-    wheels.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
-    embedded.forEach(
-        (reference, component) -> writeEmbedded(components.addObject(), reference, component));
+    contentsByWheel.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
+    embeddedComponents.forEach(
+        (bomRef, component) -> writeEmbeddedComponent(components.addObject(), bomRef, component));
 
     ArrayNode dependencies = document.putArray("dependencies");
-    dependencies()
-        .forEach((user, used) ->
-            used.forEach(dependencies.addObject().put("ref", user).putArray("dependsOn")::add));
+    buildDependencyGraph()
+        .forEach((dependent, dependencyRefs) ->
+            dependencyRefs.forEach(
+                dependencies.addObject().put("ref", dependent).putArray("dependsOn")::add));
 
     if (!wheelsWithMachineCode().isEmpty()) {
-      ArrayNode uncertain =
+      ArrayNode possiblyIncompleteRefs =
           document
               .putArray("compositions")
               .addObject()
               .put("aggregate", "unknown")
               .putArray("dependencies");
-      wheelsWithMachineCode().forEach(wheel -> uncertain.add(wheel.id()));
+      wheelsWithMachineCode().forEach(wheel -> possiblyIncompleteRefs.add(wheel.bomRef()));
     }
     ArrayNode builds = document.putArray("formulation");
-    wheels.keySet().forEach(wheel -> writeBuild(builds, wheel));
+    contentsByWheel.keySet().forEach(wheel -> writeBuildTools(builds, wheel));
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
   }
 
   /// Two builds of one library differ in their hashes. A crate has only one content.
-  private static String reference(SbomComponent component) {
+  private static String toBomRef(SbomComponent component) {
     return component.hasPurlType("cargo")
         ? SbomComponent.purl("cargo", component.name(), component.version())
         : (component.purl().isEmpty()
@@ -185,68 +191,72 @@ public final class CycloneDxSbomGenerator {
             + component.hashes().getOrDefault("SHA-256", "");
   }
 
-  private SortedMap<String, SortedSet<String>> dependencies() {
+  private SortedMap<String, SortedSet<String>> buildDependencyGraph() {
     SortedMap<String, SortedSet<String>> edges = new TreeMap<>();
-    Function<String, SortedSet<String>> usedBy =
-        reference -> edges.computeIfAbsent(reference, _ -> new TreeSet<>());
-    Map<String, Set<ProjectName>> required = requirements();
-    wheels.forEach((wheel, content) -> {
-      String id = wheel.wheel().id();
-      usedBy.apply(id).addAll(referencesOf(required.getOrDefault(id, Set.of())::contains));
-      content.all().stream()
+    Function<String, SortedSet<String>> dependenciesOf =
+        bomRef -> edges.computeIfAbsent(bomRef, _ -> new TreeSet<>());
+    Map<String, Set<ProjectName>> requiredNamesByWheel = resolveRequiredPackages();
+    contentsByWheel.forEach((wheel, content) -> {
+      String id = wheel.wheel().bomRef();
+      dependenciesOf
+          .apply(id)
+          .addAll(findWheelBomRefs(requiredNamesByWheel.getOrDefault(id, Set.of())::contains));
+      content.components().stream()
           .filter(SbomComponent::shipped)
-          .forEach(component -> usedBy.apply(id).add(reference(component)));
+          .forEach(component -> dependenciesOf.apply(id).add(toBomRef(component)));
       content
           .dependencies()
-          .forEach((user, used) ->
-              used.forEach(component -> usedBy.apply(reference(user)).add(reference(component))));
+          .forEach((dependent, usedComponents) ->
+              usedComponents.forEach(
+                  component -> dependenciesOf.apply(toBomRef(dependent)).add(toBomRef(component))));
     });
     // A package that no other one requires is there because the application asks for it.
-    usedBy
+    dependenciesOf
         .apply(APPLICATION)
         .addAll(
-            referencesOf(name ->
+            findWheelBomRefs(name ->
                 application.requirements().stream()
                         .anyMatch(requirement -> requirement.name().equals(name))
-                    || required.values().stream().noneMatch(names -> names.contains(name))));
-    edges.forEach((user, used) -> used.remove(user));
+                    || requiredNamesByWheel.values().stream()
+                        .noneMatch(names -> names.contains(name))));
+    edges.forEach((dependent, dependencyRefs) -> dependencyRefs.remove(dependent));
     return edges;
   }
 
-  private List<String> referencesOf(Predicate<ProjectName> packages) {
-    return wheels.keySet().stream()
+  private List<String> findWheelBomRefs(Predicate<ProjectName> nameFilter) {
+    return contentsByWheel.keySet().stream()
         .map(SbomWheelWithBuildInputs::wheel)
-        .filter(wheel -> packages.test(ProjectName.of(wheel.name())))
-        .map(SbomPythonPackage::id)
+        .filter(wheel -> nameFilter.test(ProjectName.of(wheel.name())))
+        .map(SbomPythonPackage::bomRef)
         .toList();
   }
 
   /// Returns the packages that each wheel requires, with the extras that others ask of it.
-  private Map<String, Set<ProjectName>> requirements() {
+  private Map<String, Set<ProjectName>> resolveRequiredPackages() {
     Map<ProjectName, Set<String>> extras = new HashMap<>();
     Function<ProjectName, Set<String>> extrasOf =
         name -> extras.computeIfAbsent(name, _ -> new HashSet<>());
     application
         .requirements()
         .forEach(requirement -> extrasOf.apply(requirement.name()).addAll(requirement.extras()));
-    Map<String, Set<ProjectName>> required = new HashMap<>();
+    Map<String, Set<ProjectName>> requiredNamesByWheel = new HashMap<>();
     for (boolean changed = true; changed; ) {
       changed = false;
-      for (var entry : declared.entrySet()) {
+      for (var entry : declaredRequirements.entrySet()) {
         ProjectName name = ProjectName.of(entry.getKey().name());
         for (Requirement requirement : entry.getValue()) {
           if (mayApply(requirement, extrasOf.apply(name))) {
             changed |= extrasOf.apply(requirement.name()).addAll(requirement.extras());
             if (!requirement.name().equals(name)) {
-              required
-                  .computeIfAbsent(entry.getKey().id(), _ -> new HashSet<>())
+              requiredNamesByWheel
+                  .computeIfAbsent(entry.getKey().bomRef(), _ -> new HashSet<>())
                   .add(requirement.name());
             }
           }
         }
       }
     }
-    return required;
+    return requiredNamesByWheel;
   }
 
   /// A marker that cannot be evaluated may hold.
@@ -256,8 +266,8 @@ public final class CycloneDxSbomGenerator {
   }
 
   private void writeWheel(ObjectNode node, SbomWheelWithBuildInputs wheel) {
-    write(node, "library", Objects.requireNonNull(packages.get(wheel.wheel())))
-        .put("bom-ref", wheel.wheel().id());
+    writeComponent(node, "library", Objects.requireNonNull(componentByPackage.get(wheel.wheel())))
+        .put("bom-ref", wheel.wheel().bomRef());
     wheel
         .sdist()
         .ifPresent(sdist ->
@@ -269,17 +279,20 @@ public final class CycloneDxSbomGenerator {
                 .addObject()
                 .put("alg", "SHA-256")
                 .put("content", sdist.sha256()));
-    wheel.wheel().repository().ifPresent(outcome -> repository(node, outcome));
+    wheel
+        .wheel()
+        .repositoryCheck()
+        .ifPresent(checkResult -> writeRepositoryCheck(node, checkResult));
     if (wheel.isPublished()) {
       addProperty(node, "asaman:origin", "published");
     }
   }
 
-  private void writeEmbedded(ObjectNode node, String reference, SbomComponent component) {
-    write(node, "library", component).put("bom-ref", reference);
-    wheels.values().stream()
+  private void writeEmbeddedComponent(ObjectNode node, String bomRef, SbomComponent component) {
+    writeComponent(node, "library", component).put("bom-ref", bomRef);
+    contentsByWheel.values().stream()
         .flatMap(content -> content.occurrences().stream())
-        .filter(file -> reference(file.library()).equals(reference))
+        .filter(file -> toBomRef(file.library()).equals(bomRef))
         .distinct()
         .forEach(file -> {
           ObjectNode occurrence =
@@ -291,37 +304,39 @@ public final class CycloneDxSbomGenerator {
         });
   }
 
-  private void writeBuild(ArrayNode builds, SbomWheelWithBuildInputs wheel) {
+  private void writeBuildTools(ArrayNode builds, SbomWheelWithBuildInputs wheel) {
     List<SbomComponent> tools =
         Stream.concat(
-                wheel.tools().stream().map(packages::get),
-                wheel.toolchain().stream().map(CycloneDxSbomGenerator::component))
+                wheel.buildTools().stream().map(componentByPackage::get),
+                wheel.toolchain().stream().map(CycloneDxSbomGenerator::toComponent))
             .distinct()
             .toList();
     if (!tools.isEmpty()) {
-      ArrayNode used =
+      ArrayNode toolNodes =
           builds
               .addObject()
-              .put("bom-ref", "build of " + wheel.wheel().id())
+              .put("bom-ref", "build of " + wheel.wheel().bomRef())
               .putArray("components");
-      tools.forEach(tool -> write(used.addObject(), "library", tool).put("scope", "excluded"));
+      tools.forEach(
+          tool -> writeComponent(toolNodes.addObject(), "library", tool).put("scope", "excluded"));
     }
   }
 
   /// Only a verified repository becomes a reference: other tools take those as facts.
-  private static void repository(ObjectNode component, GitRepositoryCheckResult outcome) {
-    GitRepositoryCheckSbomProperties.of(outcome)
+  private static void writeRepositoryCheck(
+      ObjectNode component, GitRepositoryCheckResult checkResult) {
+    GitRepositoryCheckSbomProperties.toProperties(checkResult)
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
-    outcome
+    checkResult
         .source()
-        .filter(_ -> outcome.status() == GitRepositoryCheckResult.Status.VERIFIED)
+        .filter(_ -> checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED)
         .ifPresent(source -> {
-          if (source.repository().contains("://")) {
+          if (source.repositoryUrl().contains("://")) {
             component
                 .withArray("externalReferences")
                 .addObject()
                 .put("type", "vcs")
-                .put("url", source.repository());
+                .put("url", source.repositoryUrl());
           }
           component
               .putObject("pedigree")
@@ -331,7 +346,7 @@ public final class CycloneDxSbomGenerator {
         });
   }
 
-  private static ObjectNode write(ObjectNode node, String type, SbomComponent component) {
+  private static ObjectNode writeComponent(ObjectNode node, String type, SbomComponent component) {
     node.put("type", type).put("name", component.name());
     if (!component.version().isEmpty()) {
       node.put("version", component.version());
@@ -365,42 +380,45 @@ public final class CycloneDxSbomGenerator {
     node.withArray("properties").addObject().put("name", name).put("value", value);
   }
 
-  private static SbomComponent component(CondaPackage pin) {
+  private static SbomComponent toComponent(CondaPackage condaPackage) {
     return SbomComponent.of(
-            pin.name(),
-            pin.version().orElse(""),
-            pin.version()
+            condaPackage.name(),
+            condaPackage.version().orElse(""),
+            condaPackage
+                .version()
                 .map(version ->
-                    SbomComponent.purl("conda", pin.name(), version) + "?channel=conda-forge")
+                    SbomComponent.purl("conda", condaPackage.name(), version)
+                        + "?channel=conda-forge")
                 .orElse(""))
-        .withHash("SHA-256", pin.content().hash());
+        .withHash("SHA-256", condaPackage.content().hash());
   }
 
-  private static SbomComponent component(SbomPythonPackage part) {
+  private static SbomComponent toComponent(SbomPythonPackage pythonPackage) {
     SbomComponent component =
-        SbomComponent.of(part.name(), part.version(), part.reference())
-            .withHash("SHA-256", part.sha256());
-    return part.file()
+        SbomComponent.of(pythonPackage.name(), pythonPackage.version(), pythonPackage.packageUrl())
+            .withHash("SHA-256", pythonPackage.sha256());
+    return pythonPackage
+        .file()
         .map(file ->
             component
                 .withHash("SHA-512", FileHasher.hashFile(file, List.of("sha512")).getFirst().hex())
-                .withLicenses(licenses(WheelMetadataReader.readHeaders(file))))
+                .withLicenses(readLicenses(WheelMetadataReader.readHeaders(file))))
         .orElse(component);
   }
 
   /// What the package says of its licence: the SPDX expression, else names in words.
-  private static List<SbomComponent.License> licenses(PackageMetadataHeaders metadata) {
+  private static List<SbomComponent.License> readLicenses(PackageMetadataHeaders metadata) {
     List<String> expression = metadata.values("License-Expression");
     if (!expression.isEmpty()) {
       return List.of(SbomComponent.License.expression(expression.getFirst()));
     }
     return Stream.concat(
             metadata.values("Classifier").stream()
-                .filter(text -> text.startsWith("License :: "))
-                .map(text -> text.substring(text.lastIndexOf(" :: ") + 4))
+                .filter(classifier -> classifier.startsWith("License :: "))
+                .map(classifier -> classifier.substring(classifier.lastIndexOf(" :: ") + 4))
                 .filter(name -> !name.equals("OSI Approved")),
             metadata.values("License").stream()
-                .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
+                .filter(text -> text.length() <= MAX_LICENSE_NAME_CHARS && !text.contains("\n")))
         .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
         .distinct()
         .map(SbomComponent.License::named)

@@ -38,66 +38,67 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// its files.
 final class EmbeddedLibraryAndCrateFinder {
   /// Larger files are not searched for the strings of known libraries.
-  private static final long LARGEST_SEARCHED = 64L << 20;
+  private static final long MAX_SCANNED_FILE_BYTES = 64L << 20;
 
   private static final Pattern NAME_AND_VERSION = Pattern.compile("(.+) (\\d\\S*)");
-  private static final Pattern ARCHIVE =
+  private static final Pattern VERSIONED_ARCHIVE_NAME =
       Pattern.compile("(.+?)[-_]v?(\\d[\\w.]*?)\\.(tar\\.\\w+|tgz|zip)");
 
   private final SbomWheelWithBuildInputs wheel;
   private final WheelSbom sbom;
   private final List<SbomComponent> components = new ArrayList<>();
-  private final List<Occurrence> occurrences = new ArrayList<>();
+  private final List<LibraryOccurrence> occurrences = new ArrayList<>();
 
   /// For each bundled file, the stems of the libraries that it loads.
-  private final Map<String, List<String>> loaded = new HashMap<>();
+  private final Map<String, List<String>> neededLibrariesByPath = new HashMap<>();
 
   private boolean hasMachineCode;
 
   /// A file of the wheel that holds a library.
   ///
   /// @param sha256 of that file, if it is the library alone
-  record Occurrence(SbomComponent library, String path, Optional<String> sha256) {}
+  record LibraryOccurrence(SbomComponent library, String path, Optional<String> sha256) {}
 
   EmbeddedLibraryAndCrateFinder(SbomWheelWithBuildInputs wheel) {
     this.wheel = wheel;
     this.sbom =
         wheel.wheel().file().map(WheelSbom::read).orElse(new WheelSbom(List.of(), Map.of()));
     sbom.components().stream()
-        .filter(component -> !isTheWheel(component))
+        .filter(component -> !describesWheelItself(component))
         .map(this::withRecordedLicense)
-        .map(this::complete)
+        .map(this::enrichComponent)
         .forEach(components::add);
-    Set<String> declared =
+    Set<String> declaredCrates =
         components.stream()
             .filter(component -> component.hasPurlType("cargo"))
             .map(crate -> crate.name() + " " + crate.version())
             .collect(Collectors.toSet());
     wheel.crates().stream()
-        .filter(crate -> !declared.contains(crate.name() + " " + crate.version()))
+        .filter(crate -> !declaredCrates.contains(crate.name() + " " + crate.version()))
         .forEach(crate ->
             components.add(
-                complete(
+                enrichComponent(
                     SbomComponent.of(
                         crate.name(),
                         crate.version(),
                         SbomComponent.purl("cargo", crate.name(), crate.version())))));
-    for (MesonWrapArchive wrap : wheel.wraps()) {
+    for (MesonWrapArchive wrap : wheel.mesonWraps()) {
       // An archive without a version holds only Meson's build files for another archive.
-      Matcher name = ARCHIVE.matcher(wrap.name());
-      if (name.matches()) {
+      Matcher nameMatcher = VERSIONED_ARCHIVE_NAME.matcher(wrap.name());
+      if (nameMatcher.matches()) {
         components.add(
-            library(name.group(1), name.group(2)).withHash("SHA-256", wrap.content().hash()));
+            createLibraryComponent(nameMatcher.group(1), nameMatcher.group(2))
+                .withHash("SHA-256", wrap.content().hash()));
       }
     }
-    wheel.wheel().file().ifPresent(this::searchFiles);
+    wheel.wheel().file().ifPresent(this::scanWheelFiles);
   }
 
-  List<SbomComponent> all() {
+  List<SbomComponent> components() {
     return components;
   }
 
-  List<Occurrence> occurrences() {
+  List<LibraryOccurrence> occurrences() {
     return occurrences;
   }
 
@@ -106,29 +107,29 @@ final class EmbeddedLibraryAndCrateFinder {
   Map<SbomComponent, List<SbomComponent>> dependencies() {
     Map<SbomComponent, List<SbomComponent>> edges = new LinkedHashMap<>();
     sbom.dependencies()
-        .forEach((user, used) -> {
-          if (!isTheWheel(user)) {
+        .forEach((dependent, usedComponents) -> {
+          if (!describesWheelItself(dependent)) {
             edges.put(
-                complete(user),
-                used.stream()
-                    .filter(component -> !isTheWheel(component))
-                    .map(this::complete)
+                enrichComponent(dependent),
+                usedComponents.stream()
+                    .filter(component -> !describesWheelItself(component))
+                    .map(this::enrichComponent)
                     .toList());
           }
         });
-    for (Occurrence user : occurrences) {
-      List<String> stems = loaded.getOrDefault(user.path(), List.of());
-      List<SbomComponent> used =
+    for (LibraryOccurrence dependent : occurrences) {
+      List<String> stems = neededLibrariesByPath.getOrDefault(dependent.path(), List.of());
+      List<SbomComponent> usedComponents =
           occurrences.stream()
-              .filter(file ->
-                  loaded.containsKey(file.path())
-                      && stems.contains(BundledLibrary.stemOf(file.path())))
-              .map(Occurrence::library)
+              .filter(occurrence ->
+                  neededLibrariesByPath.containsKey(occurrence.path())
+                      && stems.contains(BundledLibrary.stemOf(occurrence.path())))
+              .map(LibraryOccurrence::library)
               .toList();
-      if (!used.isEmpty()) {
+      if (!usedComponents.isEmpty()) {
         edges.merge(
-            user.library(),
-            used,
+            dependent.library(),
+            usedComponents,
             (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
       }
     }
@@ -140,29 +141,30 @@ final class EmbeddedLibraryAndCrateFinder {
     return hasMachineCode;
   }
 
-  private boolean isTheWheel(SbomComponent component) {
+  private boolean describesWheelItself(SbomComponent component) {
     return (component.hasPurlType("pypi") || component.purl().isEmpty())
         && ProjectName.normalize(component.name())
             .equals(ProjectName.normalize(wheel.wheel().name()));
   }
 
   /// Readers of evidence find the licence of a build record under `license.name`.
-  private static List<SbomComponent.License> licenses(BuildRecord.Owner owner) {
+  private static List<SbomComponent.License> toNamedLicenses(BuildRecord.Owner owner) {
     return owner.license().map(SbomComponent.License::named).stream().toList();
   }
 
   private SbomComponent withRecordedLicense(SbomComponent library) {
-    return wheel.grafts().stream()
-        .flatMap(graft -> graft.owner().stream())
+    return wheel.bundledLibraries().stream()
+        .flatMap(bundledLibrary -> bundledLibrary.owner().stream())
         .filter(owner ->
-            owner.license().isPresent() && SlsaProvenance.purl(owner).equals(library.purl()))
+            owner.license().isPresent()
+                && SlsaProvenance.toPackageUrl(owner).equals(library.purl()))
         .findFirst()
-        .map(owner -> library.withLicenses(licenses(owner)))
+        .map(owner -> library.withLicenses(toNamedLicenses(owner)))
         .orElse(library);
   }
 
   /// Adds the hash from the lock, and a library's upstream name and CPE.
-  private SbomComponent complete(SbomComponent component) {
+  private SbomComponent enrichComponent(SbomComponent component) {
     if (component.hasPurlType("cargo")) {
       return wheel.crates().stream()
           .filter(crate ->
@@ -171,25 +173,27 @@ final class EmbeddedLibraryAndCrateFinder {
           .map(crate -> component.withHash("SHA-256", crate.sha256()))
           .orElse(component);
     }
-    SbomComponent pinned =
+    SbomComponent hashedComponent =
         wheel.toolchain().stream()
-            .filter(pin ->
+            .filter(condaPackage ->
                 component.hasPurlType("conda")
-                    && pin.name().equals(component.name())
-                    && pin.version().equals(Optional.of(component.version())))
+                    && condaPackage.name().equals(component.name())
+                    && condaPackage.version().equals(Optional.of(component.version())))
             // A cross-build may have the package for the builder too.
-            .max(Comparator.comparing(pin -> !pin.qualifiedName().equals(pin.name())))
-            .map(pin -> component.withHash("SHA-256", pin.content().hash()))
+            .max(
+                Comparator.comparing(
+                    condaPackage -> !condaPackage.qualifiedName().equals(condaPackage.name())))
+            .map(condaPackage -> component.withHash("SHA-256", condaPackage.content().hash()))
             .orElse(component);
 
     return KnownNativeLibrary.findByName(component.name())
         .filter(_ -> component.lacksCpe())
-        .map(pinned::withUpstream)
-        .orElse(pinned);
+        .map(hashedComponent::withUpstream)
+        .orElse(hashedComponent);
   }
 
-  private SbomComponent library(String name, String version) {
-    return complete(
+  private SbomComponent createLibraryComponent(String name, String version) {
+    return enrichComponent(
         SbomComponent.of(
             name,
             version,
@@ -200,26 +204,29 @@ final class EmbeddedLibraryAndCrateFinder {
 
   /// Adds the libraries that the wheel's SBOM does not name: bundled files, and known libraries
   /// that are linked into a module.
-  private void searchFiles(Path file) {
-    List<SbomComponent> declared =
+  private void scanWheelFiles(Path file) {
+    List<SbomComponent> declaredLibraries =
         components.stream().filter(component -> !component.hasPurlType("cargo")).toList();
     try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
-        Optional<BuildRecord.Graft> graft =
-            wheel.grafts().stream()
+        Optional<BuildRecord.Graft> bundledLibrary =
+            wheel.bundledLibraries().stream()
                 .filter(candidate -> candidate.file().equals(member.name()))
                 .findFirst();
 
         if (!member.isRegularFile()) {
           continue;
         }
-        if (graft.isPresent() || BundledLibrary.fromPath(member.name()).isPresent()) {
+        if (bundledLibrary.isPresent() || BundledLibrary.fromPath(member.name()).isPresent()) {
           hasMachineCode = true;
-          addBundled(archive, member, graft, declared);
+          addBundledLibrary(archive, member, bundledLibrary, declaredLibraries);
         } else if (isElf(archive, member)) {
           hasMachineCode = true;
-          for (SbomComponent library : linkedInto(searchable(archive, member))) {
-            add(new Occurrence(library, member.name(), Optional.empty()), declared, true);
+          for (SbomComponent library : findStaticLibraries(readForScanning(archive, member))) {
+            addOccurrence(
+                new LibraryOccurrence(library, member.name(), Optional.empty()),
+                declaredLibraries,
+                true);
           }
         }
       }
@@ -238,72 +245,87 @@ final class EmbeddedLibraryAndCrateFinder {
   }
 
   /// Counts a file for the declared library of the same project, or else for a new component.
-  private void add(Occurrence file, List<SbomComponent> declared, boolean mayBeNew) {
-    Optional<SbomComponent> known =
-        ExceptionTranslator.tryParse(() -> ProjectName.of(file.library().name()))
+  private void addOccurrence(
+      LibraryOccurrence occurrence,
+      List<SbomComponent> declaredLibraries,
+      boolean mayAddComponent) {
+    Optional<SbomComponent> declaredLibrary =
+        ExceptionTranslator.tryParse(() -> ProjectName.of(occurrence.library().name()))
             .flatMap(name ->
-                declared.stream()
+                declaredLibraries.stream()
                     .filter(library -> KnownNativeLibrary.matchesPackage(name, library.name()))
                     .findFirst());
-    if (known.isPresent()) {
-      occurrences.add(new Occurrence(known.get(), file.path(), file.sha256()));
-    } else if (mayBeNew) {
-      components.add(file.library());
-      occurrences.add(file);
+    if (declaredLibrary.isPresent()) {
+      occurrences.add(
+          new LibraryOccurrence(declaredLibrary.get(), occurrence.path(), occurrence.sha256()));
+    } else if (mayAddComponent) {
+      components.add(occurrence.library());
+      occurrences.add(occurrence);
     }
   }
 
   /// Returns no bytes for a file that is too large to search.
-  private static byte[] searchable(ZipArchive archive, ZipMember member) throws IOException {
+  private static byte[] readForScanning(ZipArchive archive, ZipMember member) throws IOException {
     try (InputStream in = archive.read(member)) {
-      return member.size() > LARGEST_SEARCHED ? new byte[0] : in.readAllBytes();
+      return member.size() > MAX_SCANNED_FILE_BYTES ? new byte[0] : in.readAllBytes();
     }
   }
 
-  private List<SbomComponent> linkedInto(byte[] file) {
-    return ElfSymbolAndStringComparer.librariesIn(file).stream()
-        .map(text -> {
-          Matcher parts = NAME_AND_VERSION.matcher(text);
-          return parts.matches() ? library(parts.group(1), parts.group(2)) : library(text, "");
+  private List<SbomComponent> findStaticLibraries(byte[] file) {
+    return ElfSymbolAndStringComparer.findStaticLibraries(file).stream()
+        .map(nameAndVersion -> {
+          Matcher matcher = NAME_AND_VERSION.matcher(nameAndVersion);
+          return matcher.matches()
+              ? createLibraryComponent(matcher.group(1), matcher.group(2))
+              : createLibraryComponent(nameAndVersion, "");
         })
         .toList();
   }
 
   /// Adds a bundled file. Its version comes from the package that supplied it, or else from its own
   /// strings.
-  private void addBundled(
+  private void addBundledLibrary(
       ZipArchive archive,
       ZipMember member,
-      Optional<BuildRecord.Graft> graft,
-      List<SbomComponent> declared)
+      Optional<BuildRecord.Graft> bundledLibrary,
+      List<SbomComponent> declaredLibraries)
       throws IOException {
-    byte[] content = searchable(archive, member);
-    loaded.put(
+    byte[] content = readForScanning(archive, member);
+    neededLibrariesByPath.put(
         member.name(),
-        ElfSymbolAndStringComparer.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
+        ElfSymbolAndStringComparer.findNeededLibraries(content).stream()
+            .map(BundledLibrary::stemOf)
+            .toList());
     // The SBOM of a hermetic build names all bundled libraries.
-    boolean mayBeNew = declared.stream().noneMatch(component -> component.hasPurlType("conda"));
-    List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
+    boolean mayAddComponent =
+        declaredLibraries.stream().noneMatch(component -> component.hasPurlType("conda"));
+    List<SbomComponent> detectedLibraries =
+        mayAddComponent ? findStaticLibraries(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
         KnownNativeLibrary.findByLibrary(stem)
             .map(KnownNativeLibrary::name)
             .orElse(DisplayTextSanitizer.escape(stem));
     SbomComponent library =
-        graft
+        bundledLibrary
             .flatMap(BuildRecord.Graft::owner)
             .map(owner ->
-                complete(
-                        SbomComponent.of(owner.name(), owner.version(), SlsaProvenance.purl(owner)))
-                    .withLicenses(licenses(owner)))
-            .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
+                enrichComponent(
+                        SbomComponent.of(
+                            owner.name(), owner.version(), SlsaProvenance.toPackageUrl(owner)))
+                    .withLicenses(toNamedLicenses(owner)))
+            .or(() ->
+                detectedLibraries.stream()
+                    .filter(candidate -> candidate.name().equals(name))
+                    .findFirst())
             .orElse(SbomComponent.of(name, "", ""));
     try (InputStream in = archive.read(member)) {
       String sha256 = Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash();
-      add(
-          new Occurrence(library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
-          declared,
-          mayBeNew);
+      addOccurrence(
+          new LibraryOccurrence(
+              library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
+          declaredLibraries,
+          mayAddComponent);
     }
   }
 }

@@ -8,21 +8,21 @@ import org.asaman.proof.model.GitRepositoryCheckResult;
 final class GitRepositoryCheckSbomProperties {
   private GitRepositoryCheckSbomProperties() {}
 
-  static Map<String, String> of(GitRepositoryCheckResult outcome) {
-    Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("result", outcome.status().toString());
-    facts.put("what", outcome.summary());
-    outcome
+  static Map<String, String> toProperties(GitRepositoryCheckResult checkResult) {
+    Map<String, String> properties = new LinkedHashMap<>();
+    properties.put("result", checkResult.status().toString());
+    properties.put("what", checkResult.summary());
+    checkResult
         .source()
         .ifPresent(source -> {
-          facts.put("url", source.repository());
-          facts.put("claimed-by", source.claimedBy().toString());
-          facts.put("commit", source.commit().orElse(""));
-          facts.put("tag", source.tag().orElse(""));
-          facts.put("branch", source.branch().orElse(""));
-          facts.put("folder", source.folder());
+          properties.put("url", source.repositoryUrl());
+          properties.put("claimed-by", source.urlSource().toString());
+          properties.put("commit", source.commit().orElse(""));
+          properties.put("tag", source.tag().orElse(""));
+          properties.put("branch", source.branch().orElse(""));
+          properties.put("folder", source.subdirectory());
         });
-    facts.values().removeIf(String::isEmpty);
-    return facts;
+    properties.values().removeIf(String::isEmpty);
+    return properties;
   }
 }

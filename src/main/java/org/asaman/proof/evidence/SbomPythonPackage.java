@@ -14,13 +14,13 @@ public record SbomPythonPackage(
     String version,
     String sha256,
     Optional<Path> file,
-    Optional<GitRepositoryCheckResult> repository) {
-  String reference() {
+    Optional<GitRepositoryCheckResult> repositoryCheck) {
+  String packageUrl() {
     return SbomComponent.purl("pypi", name, version);
   }
 
   /// As another part of the same document names it: a release may have several wheels.
-  String id() {
-    return reference() + "#" + sha256;
+  String bomRef() {
+    return packageUrl() + "#" + sha256;
   }
 }

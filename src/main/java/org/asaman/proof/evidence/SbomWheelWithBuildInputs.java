@@ -14,37 +14,37 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// A wheel of an application, with what its lock or its record says about its build.
 ///
 /// @param toolchain the packages of conda-forge in its build environment
-/// @param wraps the archives that Meson got for it
-/// @param grafts the bundled files whose package is known
+/// @param mesonWraps the archives that Meson got for it
+/// @param bundledLibraries the bundled files whose package is known
 /// @param isPublished whether it is the published wheel, which the user did not build
 public record SbomWheelWithBuildInputs(
     SbomPythonPackage wheel,
-    Optional<RebuildRecipe.ListedFile> sdist,
-    List<SbomPythonPackage> tools,
+    Optional<RebuildRecipe.PublishedFile> sdist,
+    List<SbomPythonPackage> buildTools,
     List<CondaPackage> toolchain,
     List<RegistryCrate> crates,
-    List<MesonWrapArchive> wraps,
-    List<BuildRecord.Graft> grafts,
+    List<MesonWrapArchive> mesonWraps,
+    List<BuildRecord.Graft> bundledLibraries,
     boolean isPublished) {
   /// A wheel of which nobody knows how it was built.
-  public static SbomWheelWithBuildInputs withoutBuild(
+  public static SbomWheelWithBuildInputs withoutBuildInputs(
       SbomPythonPackage wheel, boolean isPublished) {
-    return withoutBuild(wheel, Optional.empty(), isPublished);
+    return withoutBuildInputs(wheel, Optional.empty(), isPublished);
   }
 
   /// A wheel that was at most compared with its sdist.
-  public static SbomWheelWithBuildInputs withoutBuild(
-      SbomPythonPackage wheel, Optional<RebuildRecipe.ListedFile> sdist, boolean isPublished) {
+  public static SbomWheelWithBuildInputs withoutBuildInputs(
+      SbomPythonPackage wheel, Optional<RebuildRecipe.PublishedFile> sdist, boolean isPublished) {
     return new SbomWheelWithBuildInputs(
         wheel, sdist, List.of(), List.of(), List.of(), List.of(), List.of(), isPublished);
   }
 
   /// Describes an sdist without a login or a local path. Returns empty if its SHA-256 is unknown.
-  public static Optional<RebuildRecipe.ListedFile> listed(DistributionFile sdist) {
+  public static Optional<RebuildRecipe.PublishedFile> describeSdist(DistributionFile sdist) {
     return sdist
         .sha256()
         .map(sha256 ->
-            new RebuildRecipe.ListedFile(
+            new RebuildRecipe.PublishedFile(
                 sdist.filename(),
                 sha256,
                 PackageIndexClient.publicUrl(sdist.url())

@@ -6,7 +6,7 @@ import org.asaman.formats.resource.ClasspathResources;
 public final class SharedHtmlStylesheet {
   private SharedHtmlStylesheet() {}
 
-  public static String css() {
+  public static String loadCss() {
     return ClasspathResources.text("proof/evidence/base.css");
   }
 }

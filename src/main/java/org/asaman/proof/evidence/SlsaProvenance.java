@@ -34,203 +34,221 @@ import tools.jackson.databind.node.ObjectNode;
 /// The subject is always the wheel that was built. A published wheel that it was compared with
 /// stands inside: whoever looks at subject and signature alone never takes a failure for approval.
 ///
-/// @param source the SHA-256 of the source distribution; empty for a build from the repository
-/// @param parameters how it was built
-/// @param published the wheel that this one was compared with, and what came of it
+/// @param sdistSha256 the SHA-256 of the source distribution; empty for a build from the repository
+/// @param buildParameters how it was built
+/// @param comparison the wheel that this one was compared with, and what came of it
 public record SlsaProvenance(
-    String file,
+    String fileName,
     String sha256,
-    Optional<String> source,
-    Instant time,
-    JsonNode parameters,
-    int rules,
-    Optional<Published> published) {
-  private static final String LENIENT = "without-inert-files";
-  static final String TYPE = "https://slsa.dev/provenance/v1";
+    Optional<String> sdistSha256,
+    Instant finishTime,
+    JsonNode buildParameters,
+    int rulesVersion,
+    Optional<PublishedWheelComparison> comparison) {
+  private static final String RESULT_IGNORING_NOTES_KEY = "without-inert-files";
+  static final String PREDICATE_TYPE = "https://slsa.dev/provenance/v1";
 
   /// What was built.
-  public enum Kind {
+  public enum BuildType {
     /// A wheel of `asaman build`.
     BUILD("build"),
     /// A published wheel, again.
     REBUILD("rebuild");
 
-    final String word;
+    final String label;
 
-    Kind(String word) {
-      this.word = word;
+    BuildType(String label) {
+      this.label = label;
     }
 
-    String type() {
-      return "urn:asaman:" + word + ":1";
+    String uri() {
+      return "urn:asaman:" + label + ":1";
     }
   }
 
   /// A published wheel.
   ///
   /// @param result with notes counted, so that no reader takes it for more than it is
-  /// @param what differs, in one line
-  /// @param lenient the result without them, if that is better
+  /// @param summary differs, in one line
+  /// @param resultIgnoringNotes the result without them, if that is better
   /// @param notes one line for each; they are signed, but never read
-  /// @param otherInstructions whether the proof of its machine code is the weaker one
-  /// @param rules the version of the rules, or 0 where a statement names none
-  /// @param repository is signed, but never read: each user compares with the repository
-  public record Published(
-      String file,
+  /// @param hasDifferentInstructions whether the proof of its machine code is the weaker one
+  /// @param rulesVersion the version of the rules, or 0 where a statement names none
+  /// @param repositoryCheck is signed, but never read: each user compares with the repository
+  public record PublishedWheelComparison(
+      String fileName,
       String sha256,
       WheelMatchLevel result,
-      String what,
-      Optional<WheelMatchLevel> lenient,
+      String summary,
+      Optional<WheelMatchLevel> resultIgnoringNotes,
       List<String> notes,
-      boolean otherInstructions,
-      int rules,
-      Optional<GitRepositoryCheckResult> repository) {}
+      boolean hasDifferentInstructions,
+      int rulesVersion,
+      Optional<GitRepositoryCheckResult> repositoryCheck) {}
 
   /// Whether a rebuild called the declared backend, and asked it for nothing special.
   boolean isPlainRebuild() {
-    return !parameters
+    return !buildParameters
             .path("front-end")
             .asString("")
             .equals(PublisherBuildSettings.FrontEnd.BDIST_WHEEL.toString())
-        && parameters.path("extensions").asBoolean(true)
+        && buildParameters.path("extensions").asBoolean(true)
         && Stream.of("switches", "options", "mypyc")
-            .allMatch(key -> parameters.path(key).isEmpty());
+            .allMatch(key -> buildParameters.path(key).isEmpty());
   }
 
   /// The statement on a wheel of `asaman build`.
-  static InTotoStatement of(BuildRecord record, AttestationAuthor author) {
+  static InTotoStatement createBuildStatement(BuildRecord record, AttestationAuthor author) {
     BuildRecord.Inputs inputs = record.inputs();
-    ArrayNode files = JsonMapper.shared().createArrayNode();
-    inputs.buildRequirements().forEach(tool -> add(files, tool));
+    ArrayNode dependencies = JsonMapper.shared().createArrayNode();
+    inputs.buildRequirements().forEach(tool -> addBuildTool(dependencies, tool));
     inputs
         .pinnedToolchain()
-        .ifPresent(pinned -> add(files, PinnedToolchain.parse(pinned.spec(), pinned.packages())));
-    inputs.crates().forEach(crate -> crate(files, crate));
+        .ifPresent(toolchain ->
+            addToolchain(
+                dependencies, PinnedToolchain.parse(toolchain.spec(), toolchain.packages())));
+    inputs.crates().forEach(crate -> crate(dependencies, crate));
     inputs
         .repair()
         .ifPresent(repair -> {
-          repair.tools().forEach(tool -> add(files, tool));
-          repair.grafted().forEach(graft -> add(files, graft));
+          repair.tools().forEach(tool -> addBuildTool(dependencies, tool));
+          repair.grafted().forEach(library -> addBundledLibrary(dependencies, library));
         });
     inputs
         .root()
-        .ifPresent(
-            root -> add(files, "root file system", "", root.digest().replaceFirst("/.*", "")));
+        .ifPresent(root ->
+            addDependency(
+                dependencies, "root file system", "", root.digest().replaceFirst("/.*", "")));
     if (!inputs.toolchain().isEmpty()) {
-      String lines = String.join("\n", inputs.toolchain());
-      add(files, "compilers and libraries", "", Digest.ofUtf8(lines).hash());
+      String toolchainLines = String.join("\n", inputs.toolchain());
+      addDependency(
+          dependencies, "compilers and libraries", "", Digest.ofUtf8(toolchainLines).hash());
     }
-    add(files, "Python " + inputs.python().version(), "", record.run().interpreter());
-    add(files, ACTION, "", record.run().action().replaceFirst("/.*", ""));
-    RebuildRecipe.ListedFile sdist =
-        new RebuildRecipe.ListedFile(
+    addDependency(
+        dependencies, "Python " + inputs.python().version(), "", record.run().interpreter());
+    addDependency(
+        dependencies, ACTION_DEPENDENCY_NAME, "", record.run().action().replaceFirst("/.*", ""));
+    RebuildRecipe.PublishedFile sdist =
+        new RebuildRecipe.PublishedFile(
             inputs.sdist().filename(), inputs.sdist().sha256(), Optional.empty());
     ObjectNode predicate =
-        predicate(
-            Kind.BUILD,
+        createPredicate(
+            BuildType.BUILD,
             SbomComponent.purl("pypi", inputs.name(), inputs.version()),
             sdist,
             record.inputsJson(),
-            files,
+            dependencies,
             author);
-    return new InTotoStatement(record.wheel().filename(), record.wheel().sha256(), TYPE, predicate);
+    return new InTotoStatement(
+        record.wheel().filename(), record.wheel().sha256(), PREDICATE_TYPE, predicate);
   }
 
   /// The statement on a published wheel that was built again.
-  static InTotoStatement of(
+  static InTotoStatement createRebuildStatement(
       RebuildRecipe recipe,
-      RebuiltWheelInfo rebuilt,
-      Published published,
+      RebuiltWheelInfo rebuiltWheel,
+      PublishedWheelComparison comparison,
       AttestationAuthor author) {
-    ArrayNode files = JsonMapper.shared().createArrayNode();
+    ArrayNode dependencies = JsonMapper.shared().createArrayNode();
     recipe
         .tools()
         .forEach(tool ->
-            add(
-                files,
+            addDependency(
+                dependencies,
                 tool.filename(),
                 SbomComponent.purl("pypi", tool.name(), tool.version()),
                 tool.sha256()));
-    recipe.toolchain().ifPresent(pinned -> add(files, pinned));
-    rebuilt.libraries().forEach(graft -> add(files, graft));
-    rebuilt.crates().forEach(crate -> crate(files, crate));
+    recipe.toolchain().ifPresent(toolchain -> addToolchain(dependencies, toolchain));
+    rebuiltWheel.libraries().forEach(library -> addBundledLibrary(dependencies, library));
+    rebuiltWheel.crates().forEach(crate -> crate(dependencies, crate));
     recipe
         .root()
-        .ifPresent(root -> add(files, "root file system", "", root.replaceFirst("/.*", "")));
-    add(files, ACTION, "", rebuilt.action());
+        .ifPresent(root ->
+            addDependency(dependencies, "root file system", "", root.replaceFirst("/.*", "")));
+    addDependency(dependencies, ACTION_DEPENDENCY_NAME, "", rebuiltWheel.action());
     ObjectNode predicate =
-        predicate(
-            Kind.REBUILD,
+        createPredicate(
+            BuildType.REBUILD,
             SbomComponent.purl("pypi", recipe.name(), recipe.version()),
             recipe.sdist(),
-            recipe.json(),
-            files,
+            recipe.toJson(),
+            dependencies,
             author);
-    ObjectNode compared =
+    ObjectNode byproduct =
         ((ObjectNode) predicate.path("runDetails")).putArray("byproducts").addObject();
-    compared.put("name", published.file()).putObject("digest").put("sha256", published.sha256());
-    compared
+    byproduct
+        .put("name", comparison.fileName())
+        .putObject("digest")
+        .put("sha256", comparison.sha256());
+    byproduct
         .putObject("annotations")
-        .put("result", published.result().toString())
-        .put("what", published.what())
-        .put("rules", published.rules());
-    if (published.otherInstructions()) {
-      compared
+        .put("result", comparison.result().toString())
+        .put("what", comparison.summary())
+        .put("rules", comparison.rulesVersion());
+    if (comparison.hasDifferentInstructions()) {
+      byproduct
           .withObjectProperty("annotations")
           .put(MismatchOrFailureCause.OTHER_INSTRUCTIONS.toString(), true);
     }
-    published.notes().forEach(note -> compared.withArray("/annotations/notes").add(note));
-    published
-        .lenient()
-        .ifPresent(
-            result -> compared.withObjectProperty("annotations").put(LENIENT, result.toString()));
-    published
-        .repository()
-        .ifPresent(outcome ->
-            GitRepositoryCheckSbomProperties.of(outcome)
-                .forEach(compared.withObject("/annotations/repository")::put));
-    return new InTotoStatement(rebuilt.filename(), rebuilt.sha256(), TYPE, predicate);
+    comparison.notes().forEach(note -> byproduct.withArray("/annotations/notes").add(note));
+    comparison
+        .resultIgnoringNotes()
+        .ifPresent(result ->
+            byproduct
+                .withObjectProperty("annotations")
+                .put(RESULT_IGNORING_NOTES_KEY, result.toString()));
+    comparison
+        .repositoryCheck()
+        .ifPresent(checkResult ->
+            GitRepositoryCheckSbomProperties.toProperties(checkResult)
+                .forEach(byproduct.withObject("/annotations/repository")::put));
+    return new InTotoStatement(
+        rebuiltWheel.filename(), rebuiltWheel.sha256(), PREDICATE_TYPE, predicate);
   }
 
-  private static final String ACTION = "action";
+  private static final String ACTION_DEPENDENCY_NAME = "action";
 
-  private static ObjectNode predicate(
-      Kind kind,
+  private static ObjectNode createPredicate(
+      BuildType buildType,
       String purl,
-      RebuildRecipe.ListedFile sdist,
-      JsonNode parameters,
-      ArrayNode files,
+      RebuildRecipe.PublishedFile sdist,
+      JsonNode buildParameters,
+      ArrayNode dependencies,
       AttestationAuthor author) {
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
-    ObjectNode definition = predicate.putObject("buildDefinition").put("buildType", kind.type());
-    ObjectNode source = definition.putObject("externalParameters").putObject("source");
-    source.put("name", sdist.filename()).put("uri", purl);
-    source.putObject("digest").put("sha256", sdist.sha256());
-    definition.set("internalParameters", parameters);
-    definition.putArray("resolvedDependencies").add(source.deepCopy()).addAll(files);
-    ObjectNode run = predicate.putObject("runDetails");
-    author.describe(run.putObject("builder"));
-    run.putObject("metadata").put("finishedOn", author.time().toString());
+    ObjectNode definition =
+        predicate.putObject("buildDefinition").put("buildType", buildType.uri());
+    ObjectNode sdistDescriptor = definition.putObject("externalParameters").putObject("source");
+    sdistDescriptor.put("name", sdist.filename()).put("uri", purl);
+    sdistDescriptor.putObject("digest").put("sha256", sdist.sha256());
+    definition.set("internalParameters", buildParameters);
+    definition
+        .putArray("resolvedDependencies")
+        .add(sdistDescriptor.deepCopy())
+        .addAll(dependencies);
+    ObjectNode runDetails = predicate.putObject("runDetails");
+    author.writeIdentity(runDetails.putObject("builder"));
+    runDetails.putObject("metadata").put("finishedOn", author.time().toString());
     return predicate;
   }
 
-  private static void add(ArrayNode files, BuildRecord.Requirement tool) {
-    add(
-        files,
+  private static void addBuildTool(ArrayNode dependencies, BuildRecord.Requirement tool) {
+    addDependency(
+        dependencies,
         tool.filename(),
         SbomComponent.purl("pypi", tool.name(), tool.version()),
         tool.sha256());
   }
 
-  private static void add(ArrayNode files, BuildRecord.Graft library) {
-    add(
-        files,
+  private static void addBundledLibrary(ArrayNode dependencies, BuildRecord.Graft library) {
+    addDependency(
+        dependencies,
         library.path(),
-        library.owner().map(SlsaProvenance::purl).orElse(""),
+        library.owner().map(SlsaProvenance::toPackageUrl).orElse(""),
         library.sha256());
   }
 
-  static String purl(BuildRecord.Owner owner) {
+  static String toPackageUrl(BuildRecord.Owner owner) {
     return owner.type().equals("conda")
         ? SbomComponent.purl(owner.type(), owner.name(), owner.version())
             + "?channel="
@@ -240,76 +258,83 @@ public record SlsaProvenance(
   }
 
   /// @param crate as records name it: `NAME VERSION sha256:HASH`
-  private static void crate(ArrayNode files, String crate) {
-    String[] words = crate.split(" ");
-    add(
-        files,
-        words[0] + "-" + words[1] + ".crate",
-        SbomComponent.purl("cargo", words[0], words[1]),
-        words[2].replaceFirst("^sha256:", ""));
+  private static void crate(ArrayNode dependencies, String crate) {
+    String[] fields = crate.split(" ");
+    addDependency(
+        dependencies,
+        fields[0] + "-" + fields[1] + ".crate",
+        SbomComponent.purl("cargo", fields[0], fields[1]),
+        fields[2].replaceFirst("^sha256:", ""));
   }
 
-  private static void add(ArrayNode files, PinnedToolchain toolchain) {
-    toolchain.packages().forEach(one -> add(files, one.fileName(), "", one.content().hash()));
+  private static void addToolchain(ArrayNode dependencies, PinnedToolchain toolchain) {
+    toolchain
+        .packages()
+        .forEach(condaPackage ->
+            addDependency(
+                dependencies, condaPackage.fileName(), "", condaPackage.content().hash()));
   }
 
-  private static void add(ArrayNode files, String name, String uri, String sha256) {
-    ObjectNode file = files.addObject().put("name", name);
+  private static void addDependency(
+      ArrayNode dependencies, String name, String uri, String sha256) {
+    ObjectNode dependency = dependencies.addObject().put("name", name);
     if (!uri.isEmpty()) {
-      file.put("uri", uri);
+      dependency.put("uri", uri);
     }
-    file.putObject("digest").put("sha256", sha256);
+    dependency.putObject("digest").put("sha256", sha256);
   }
 
   /// Reads what a builder signed.
-  static SlsaProvenance read(byte[] content, VerifyingKey key, Kind kind)
+  static SlsaProvenance readVerified(byte[] content, VerifyingKey key, BuildType buildType)
       throws AttestationRejectedException {
     InTotoStatement statement = InTotoStatement.readVerified(content, key);
-    rejectUnless(statement.predicateType().equals(TYPE), AttestationRejectionReason.PREDICATE);
+    rejectUnless(
+        statement.predicateType().equals(PREDICATE_TYPE), AttestationRejectionReason.PREDICATE);
     JsonNode predicate = statement.predicate();
     rejectUnless(
-        stringAt(predicate, "/buildDefinition/buildType").equals(kind.type()),
+        stringAt(predicate, "/buildDefinition/buildType").equals(buildType.uri()),
         AttestationRejectionReason.BUILD_TYPE);
     rejectUnless(
-        stringAt(predicate, "/runDetails/builder/id").equals(AttestationAuthor.id(key)),
+        stringAt(predicate, "/runDetails/builder/id").equals(AttestationAuthor.builderId(key)),
         AttestationRejectionReason.BUILDER);
     rejectUnless(
         predicate
             .at("/buildDefinition/resolvedDependencies")
             .valueStream()
-            .filter(file -> stringAt(file, "/name").equals(ACTION))
-            .anyMatch(file -> isSha256(stringAt(file, "/digest/sha256"))),
+            .filter(dependency -> stringAt(dependency, "/name").equals(ACTION_DEPENDENCY_NAME))
+            .anyMatch(dependency -> isSha256(stringAt(dependency, "/digest/sha256"))),
         AttestationRejectionReason.ACTION);
-    String source = stringAt(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
-    rejectUnless(isSha256(source), AttestationRejectionReason.SOURCE);
+    String sdistSha256 =
+        stringAt(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
+    rejectUnless(isSha256(sdistSha256), AttestationRejectionReason.SOURCE);
     return new SlsaProvenance(
         statement.fileName(),
         statement.sha256(),
-        Optional.of(source),
-        time(stringAt(predicate, "/runDetails/metadata/finishedOn")),
+        Optional.of(sdistSha256),
+        parseTime(stringAt(predicate, "/runDetails/metadata/finishedOn")),
         predicate.at("/buildDefinition/internalParameters"),
         predicate.at("/runDetails/builder/version/rules").asInt(0),
-        kind == Kind.BUILD
+        buildType == BuildType.BUILD
             ? Optional.empty()
-            : Optional.of(published(predicate.at("/runDetails/byproducts"))));
+            : Optional.of(parseComparison(predicate.at("/runDetails/byproducts"))));
   }
 
   /// Reads what OSS Rebuild signed.
-  static SlsaProvenance ofOssRebuild(byte[] content, VerifyingKey key)
+  static SlsaProvenance readVerifiedOssRebuild(byte[] content, VerifyingKey key)
       throws AttestationRejectedException {
-    OssRebuildAttestation said = OssRebuildAttestation.readVerified(content, key);
+    OssRebuildAttestation attestation = OssRebuildAttestation.readVerified(content, key);
     return new SlsaProvenance(
-        said.fileName(),
-        said.sha256(),
+        attestation.fileName(),
+        attestation.sha256(),
         Optional.empty(),
-        time(said.finishTime()),
+        parseTime(attestation.finishTime()),
         MissingNode.getInstance(),
         0,
         Optional.of(
-            new Published(
-                said.fileName(),
-                said.sha256(),
-                said.identical() ? WheelMatchLevel.MATCH : WheelMatchLevel.REPACKED,
+            new PublishedWheelComparison(
+                attestation.fileName(),
+                attestation.sha256(),
+                attestation.identical() ? WheelMatchLevel.MATCH : WheelMatchLevel.REPACKED,
                 "equivalent to a build from the repository",
                 Optional.empty(),
                 List.of(),
@@ -322,7 +347,7 @@ public record SlsaProvenance(
     return text.matches("[0-9a-f]{64}");
   }
 
-  private static Instant time(String text) throws AttestationRejectedException {
+  private static Instant parseTime(String text) throws AttestationRejectedException {
     try {
       return Instant.parse(text);
     } catch (DateTimeParseException _) {
@@ -330,27 +355,28 @@ public record SlsaProvenance(
     }
   }
 
-  private static Published published(JsonNode byproducts) throws AttestationRejectedException {
+  private static PublishedWheelComparison parseComparison(JsonNode byproducts)
+      throws AttestationRejectedException {
     rejectUnless(byproducts.isArray() && byproducts.size() == 1, AttestationRejectionReason.RESULT);
-    JsonNode file = byproducts.path(0);
-    Optional<WheelMatchLevel> result = result(stringAt(file, "/annotations/result"));
-    String sha256 = stringAt(file, "/digest/sha256");
+    JsonNode byproduct = byproducts.path(0);
+    Optional<WheelMatchLevel> result = parseMatchLevel(stringAt(byproduct, "/annotations/result"));
+    String sha256 = stringAt(byproduct, "/digest/sha256");
     rejectUnless(result.isPresent() && isSha256(sha256), AttestationRejectionReason.RESULT);
-    return new Published(
-        stringAt(file, "/name"),
+    return new PublishedWheelComparison(
+        stringAt(byproduct, "/name"),
         sha256,
         result.orElseThrow(),
-        stringAt(file, "/annotations/what"),
-        result(file.at("/annotations/" + LENIENT).asString("")),
+        stringAt(byproduct, "/annotations/what"),
+        parseMatchLevel(byproduct.at("/annotations/" + RESULT_IGNORING_NOTES_KEY).asString("")),
         List.of(),
-        file.at("/annotations/" + MismatchOrFailureCause.OTHER_INSTRUCTIONS).asBoolean(false),
-        file.at("/annotations/rules").asInt(0),
+        byproduct.at("/annotations/" + MismatchOrFailureCause.OTHER_INSTRUCTIONS).asBoolean(false),
+        byproduct.at("/annotations/rules").asInt(0),
         Optional.empty());
   }
 
-  private static Optional<WheelMatchLevel> result(String word) {
+  private static Optional<WheelMatchLevel> parseMatchLevel(String text) {
     return List.of(WheelMatchLevel.values()).stream()
-        .filter(one -> one.toString().equals(word))
+        .filter(level -> level.toString().equals(text))
         .findFirst();
   }
 }

@@ -17,37 +17,38 @@ import tools.jackson.databind.node.ObjectNode;
 /// Says that a published wheel matches its source distribution, as a SLSA Verification Summary:
 /// only such a wheel is ever the subject of one.
 final class SlsaVerificationSummary {
-  static final String WORD = "summary";
-  static final String TYPE = "https://slsa.dev/verification_summary/v1";
+  static final String FILE_NAME_LABEL = "summary";
+  static final String PREDICATE_TYPE = "https://slsa.dev/verification_summary/v1";
 
   /// SLSA's word for what independent builders got alike.
-  private static final String REPRODUCED = "SLSA_BUILD_REPRODUCED";
+  private static final String REPRODUCED_LEVEL = "SLSA_BUILD_REPRODUCED";
 
   private SlsaVerificationSummary() {}
 
-  static InTotoStatement of(
+  static InTotoStatement createStatement(
       WheelName wheel,
       String sha256,
       Optional<WheelMatchLevel> result,
-      Optional<TrustedBuilderVotes.File> own,
+      Optional<TrustedBuilderVotes.AttestationStoreFile> localAttestation,
       Optional<TrustedBuilderVotes> votes,
-      Optional<GitRepositoryCheckResult> repository,
+      Optional<GitRepositoryCheckResult> repositoryCheck,
       AttestationAuthor author) {
-    List<TrustedBuilderVotes.File> statements = new ArrayList<>(own.stream().toList());
+    List<TrustedBuilderVotes.AttestationStoreFile> statements =
+        new ArrayList<>(localAttestation.stream().toList());
     votes.stream()
-        .flatMap(all -> all.agreeing().stream())
+        .flatMap(builderVotes -> builderVotes.confirmingVotes().stream())
         .flatMap(vote -> vote.statement().stream())
         .forEach(statements::add);
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
-    author.describe(predicate.putObject("verifier"));
+    author.writeIdentity(predicate.putObject("verifier"));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
         "resourceUri",
         SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
     predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
-    ArrayNode inputs = predicate.putArray("inputAttestations");
-    for (TrustedBuilderVotes.File statement : statements) {
-      inputs
+    ArrayNode inputAttestations = predicate.putArray("inputAttestations");
+    for (TrustedBuilderVotes.AttestationStoreFile statement : statements) {
+      inputAttestations
           .addObject()
           .put("uri", statement.path())
           .putObject("digest")
@@ -57,14 +58,14 @@ final class SlsaVerificationSummary {
     ArrayNode levels = predicate.putArray("verifiedLevels");
     result.ifPresent(level -> levels.add("ASAMAN_" + level.name().toUpperCase(Locale.ROOT)));
     if (statements.size() > 1) {
-      levels.add(REPRODUCED);
+      levels.add(REPRODUCED_LEVEL);
     }
-    repository.ifPresent(outcome -> {
-      levels.add("ASAMAN_REPOSITORY_" + outcome.status().name());
-      GitRepositoryCheckSbomProperties.of(outcome)
+    repositoryCheck.ifPresent(checkResult -> {
+      levels.add("ASAMAN_REPOSITORY_" + checkResult.status().name());
+      GitRepositoryCheckSbomProperties.toProperties(checkResult)
           .forEach(predicate.putObject("urn:asaman:repository:1")::put);
     });
     predicate.put("slsaVersion", "1.2");
-    return new InTotoStatement(wheel.fileName(), sha256, TYPE, predicate);
+    return new InTotoStatement(wheel.fileName(), sha256, PREDICATE_TYPE, predicate);
   }
 }

@@ -40,181 +40,198 @@ import org.asaman.proof.model.WheelMatchLevel;
 
 /// Asks the builders that a project trusts what they say of a wheel.
 ///
-/// @param require the worst result with which a builder agrees
-/// @param machineCode whether `equivalent` counts as such, and not as `compiled`
+/// @param requiredLevel the worst result with which a builder agrees
+/// @param checksMachineCode whether `equivalent` counts as such, and not as `compiled`
 /// @param index fetches their evidence
-/// @param keep takes the statements that count, for those who pass them on
-/// @param silent builders whose evidence cannot be fetched: they are not asked again
-/// @param useful builders who had something on a wheel
+/// @param attestationSink takes the statements that count, for those who pass them on
+/// @param unreachableBuilders builders whose evidence cannot be fetched: they are not asked again
+/// @param buildersWithAttestations builders who had something on a wheel
 public record TrustedBuilderVoteCollector(
-    TrustedBuildersConfig trust,
-    WheelMatchLevel require,
-    boolean machineCode,
+    TrustedBuildersConfig trustConfig,
+    WheelMatchLevel requiredLevel,
+    boolean checksMachineCode,
     VerificationStrictness strictness,
     PackageIndexClient index,
-    Consumer<byte[]> keep,
-    Set<String> silent,
-    Set<String> useful,
+    Consumer<byte[]> attestationSink,
+    Set<String> unreachableBuilders,
+    Set<String> buildersWithAttestations,
     ProgressListener listener) {
   public TrustedBuilderVoteCollector(
-      TrustedBuildersConfig trust,
-      WheelMatchLevel require,
+      TrustedBuildersConfig trustConfig,
+      WheelMatchLevel requiredLevel,
       PackageIndexClient index,
-      Consumer<byte[]> keep,
+      Consumer<byte[]> attestationSink,
       ProgressListener listener) {
     this(
-        trust,
-        require,
+        trustConfig,
+        requiredLevel,
         false,
         VerificationStrictness.NOTES_FAIL,
         index,
-        keep,
+        attestationSink,
         ConcurrentHashMap.newKeySet(),
         ConcurrentHashMap.newKeySet(),
         listener);
   }
 
-  public TrustedBuilderVoteCollector with(boolean proofs, VerificationStrictness strictly) {
+  public TrustedBuilderVoteCollector withCheckOptions(
+      boolean checksMachineCode, VerificationStrictness newStrictness) {
     return new TrustedBuilderVoteCollector(
-        trust, require, proofs, strictly, index, keep, silent, useful, listener);
+        trustConfig,
+        requiredLevel,
+        checksMachineCode,
+        newStrictness,
+        index,
+        attestationSink,
+        unreachableBuilders,
+        buildersWithAttestations,
+        listener);
   }
 
   /// Names the builders who had nothing on any wheel: their address or key may be wrong.
-  public void warnOfUseless() {
-    trust.builders().stream()
-        .filter(builder -> !silent.contains(builder.name()) && !useful.contains(builder.name()))
+  public void warnOfBuildersWithoutAttestations() {
+    trustConfig.builders().stream()
+        .filter(builder ->
+            !unreachableBuilders.contains(builder.name())
+                && !buildersWithAttestations.contains(builder.name()))
         .map(builder -> "no evidence of " + builder.name() + " on any of these wheels in ")
-        .forEach(start -> listener.warn(start + "the place that your settings name"));
+        .forEach(
+            messagePrefix -> listener.warn(messagePrefix + "the place that your settings name"));
   }
 
   /// Earlier rules called some machine code `equivalent` that is not.
-  private static final int PROOF_RULES = 9;
+  private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
 
   /// Before this version, a builder could sign a rebuild with any tools that a record named.
-  private static final int RECORD_RULES = 10;
+  private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
 
   /// A wheel, and what it must have been built from.
   ///
-  /// @param source the SHA-256 of its source distribution
-  /// @param expected what the user's files say of its build; a published wheel has none
-  public record Question(
-      SlsaProvenance.Kind kind,
+  /// @param sdistSha256 the SHA-256 of its source distribution
+  /// @param expectedInputs what the user's files say of its build; a published wheel has none
+  public record WheelQuery(
+      SlsaProvenance.BuildType buildType,
       WheelName wheel,
       String sha256,
-      String source,
-      Optional<ExpectedBuildInputs> expected) {
+      String sdistSha256,
+      Optional<ExpectedBuildInputs> expectedInputs) {
     /// A wheel that asaman built.
-    public static Question of(BuildRecord record, ExpectedBuildInputs expected) {
-      return new Question(
-          SlsaProvenance.Kind.BUILD,
-          expected.wheel(),
+    public static WheelQuery of(BuildRecord record, ExpectedBuildInputs expectedInputs) {
+      return new WheelQuery(
+          SlsaProvenance.BuildType.BUILD,
+          expectedInputs.wheel(),
           record.wheel().sha256(),
           record.inputs().sdist().sha256(),
-          Optional.of(expected));
+          Optional.of(expectedInputs));
     }
   }
 
   /// What they say of a published wheel; nothing of one that the index does not fully list.
-  public TrustedBuilderVotes on(Optional<WheelToVerify.Published> published) {
-    return published
-        .filter(one -> one.source().isPresent())
-        .map(one ->
-            ask(
-                new Question(
-                    SlsaProvenance.Kind.REBUILD,
-                    one.name(),
-                    one.sha256(),
-                    one.source().orElseThrow(),
+  public TrustedBuilderVotes collectForPublishedWheel(
+      Optional<WheelToVerify.Published> publishedWheel) {
+    return publishedWheel
+        .filter(wheel -> wheel.source().isPresent())
+        .map(wheel ->
+            collectVotes(
+                new WheelQuery(
+                    SlsaProvenance.BuildType.REBUILD,
+                    wheel.name(),
+                    wheel.sha256(),
+                    wheel.source().orElseThrow(),
                     Optional.empty())))
-        .orElse(new TrustedBuilderVotes(trust.quorum(), require, List.of()));
+        .orElse(new TrustedBuilderVotes(trustConfig.quorum(), requiredLevel, List.of()));
   }
 
-  public TrustedBuilderVotes ask(Question question) {
+  public TrustedBuilderVotes collectVotes(WheelQuery query) {
     return new TrustedBuilderVotes(
-        trust.quorum(),
-        require,
-        trust.builders().stream()
-            .filter(builder -> builder.isTrustedFor(question.wheel().name()))
-            .filter(
-                builder -> !builder.ossRebuild() || question.kind() == SlsaProvenance.Kind.REBUILD)
-            .map(builder -> vote(builder, question))
+        trustConfig.quorum(),
+        requiredLevel,
+        trustConfig.builders().stream()
+            .filter(builder -> builder.isTrustedFor(query.wheel().name()))
+            .filter(builder ->
+                !builder.ossRebuild() || query.buildType() == SlsaProvenance.BuildType.REBUILD)
+            .map(builder -> fetchVote(builder, query))
             .toList());
   }
 
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
-  private Vote vote(TrustedBuildersConfig.TrustedBuilder builder, Question question) {
-    String name = builder.name();
-    Optional<AttestationRejectedException> refusal = Optional.empty();
-    Optional<Vote> latest = Optional.empty();
-    Instant time = Instant.MIN;
+  private Vote fetchVote(TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
+    String builderName = builder.name();
+    Optional<AttestationRejectedException> lastRejection = Optional.empty();
+    Optional<Vote> latestVote = Optional.empty();
+    Instant latestTime = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
-      if (silent.contains(name)) {
+      if (unreachableBuilders.contains(builderName)) {
         break;
       }
       String path =
           builder.ossRebuild()
-              ? AttestationFolder.folder(question.wheel()) + "/" + OssRebuildAttestation.FILE_NAME
-              : AttestationFolder.path(
-                  question.wheel(), question.kind().word, key.shortId(), InTotoStatement.SUFFIX);
+              ? AttestationFolder.wheelDirectory(query.wheel())
+                  + "/"
+                  + OssRebuildAttestation.FILE_NAME
+              : AttestationFolder.attestationPath(
+                  query.wheel(), query.buildType().label, key.shortId(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
             index.fetchBytes(
                 PackageIndexOptions.resolveUrl(builder.evidenceLocation(), path),
                 InTotoStatement.MAX_FILE_BYTES);
         if (content.isPresent()) {
-          useful.add(name);
-          TrustedBuilderVotes.File statement =
-              new TrustedBuilderVotes.File(path, Digest.of(content.get()).hash());
-          SlsaProvenance said =
+          buildersWithAttestations.add(builderName);
+          TrustedBuilderVotes.AttestationStoreFile statement =
+              new TrustedBuilderVotes.AttestationStoreFile(path, Digest.of(content.get()).hash());
+          SlsaProvenance provenance =
               builder.ossRebuild()
-                  ? SlsaProvenance.ofOssRebuild(content.get(), key)
-                  : SlsaProvenance.read(content.get(), key, question.kind());
-          Vote vote = judged(builder, said, question, statement);
-          if (said.time().isAfter(time)) {
-            time = said.time();
-            keep.accept(content.get());
-            latest = Optional.of(vote);
+                  ? SlsaProvenance.readVerifiedOssRebuild(content.get(), key)
+                  : SlsaProvenance.readVerified(content.get(), key, query.buildType());
+          Vote vote = evaluateAttestation(builder, provenance, query, statement);
+          if (provenance.finishTime().isAfter(latestTime)) {
+            latestTime = provenance.finishTime();
+            attestationSink.accept(content.get());
+            latestVote = Optional.of(vote);
           }
         }
       } catch (AttestationRejectedException e) {
-        refusal = Optional.of(e);
+        lastRejection = Optional.of(e);
       } catch (AsamanException e) {
-        if (silent.add(name)) {
-          listener.warn("no evidence of " + name + ": " + reason(e.problem()));
+        if (unreachableBuilders.add(builderName)) {
+          listener.warn("no evidence of " + builderName + ": " + describeFetchError(e.problem()));
         }
       }
     }
-    return latest.orElse(
+    return latestVote.orElse(
         new Vote(
-            name,
+            builderName,
             Optional.empty(),
-            refusal.map(e -> "its evidence " + e.getMessage() + " (" + e.reason() + ")").orElse(""),
+            lastRejection
+                .map(e -> "its evidence " + e.getMessage() + " (" + e.reason() + ")")
+                .orElse(""),
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            refusal.isPresent()));
+            lastRejection.isPresent()));
   }
 
   /// Without the hint, which is about the package index.
-  private static String reason(Problem problem) {
+  private static String describeFetchError(Problem problem) {
     return problem instanceof Problem.IndexFailed(String url, Message message)
         ? url + " " + message.withoutHints().oneLine()
         : ProblemFormatter.oneLine(problem);
   }
 
   /// Downloads the different wheel that a builder made; empty if that fails.
-  public Optional<Digest> other(Vote vote, DiskCacheStore store) {
+  public Optional<Digest> downloadDifferingWheel(Vote vote, DiskCacheStore store) {
     return vote.other()
         .flatMap(wheel ->
-            trust.builders().stream()
+            trustConfig.builders().stream()
                 .filter(builder -> builder.name().equals(vote.builder()))
                 .findFirst()
-                .flatMap(builder -> fetch(builder, wheel, store)));
+                .flatMap(builder -> downloadWheel(builder, wheel, store)));
   }
 
-  private Optional<Digest> fetch(
+  private Optional<Digest> downloadWheel(
       TrustedBuildersConfig.TrustedBuilder builder,
-      TrustedBuilderVotes.File wheel,
+      TrustedBuilderVotes.AttestationStoreFile wheel,
       DiskCacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
@@ -226,86 +243,106 @@ public record TrustedBuilderVoteCollector(
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.
-  private Vote judged(
+  private Vote evaluateAttestation(
       TrustedBuildersConfig.TrustedBuilder builder,
-      SlsaProvenance said,
-      Question asked,
-      TrustedBuilderVotes.File statement)
+      SlsaProvenance provenance,
+      WheelQuery query,
+      TrustedBuilderVotes.AttestationStoreFile statement)
       throws AttestationRejectedException {
-    requireTrustedAndRelevant(builder, said, asked);
+    requireTrustedAndRelevant(builder, provenance, query);
     WheelMatchLevel result = WheelMatchLevel.MATCH;
-    String what = "";
-    boolean noted = false;
+    String description = "";
+    boolean mayHaveNotes = false;
     List<MismatchOrFailureCause> causes = new ArrayList<>();
-    Optional<TrustedBuilderVotes.File> other = Optional.empty();
-    if (said.published().isPresent()) {
-      SlsaProvenance.Published published = said.published().get();
+    Optional<TrustedBuilderVotes.AttestationStoreFile> differingWheel = Optional.empty();
+    if (provenance.comparison().isPresent()) {
+      SlsaProvenance.PublishedWheelComparison comparison = provenance.comparison().get();
       rejectUnless(
-          published.sha256().equals(asked.sha256()), AttestationRejectionReason.OTHER_CONTENT);
-      WheelMatchLevel signed =
-          strictness.result(
-              published.lenient().orElse(published.result()), published.lenient().isPresent());
+          comparison.sha256().equals(query.sha256()), AttestationRejectionReason.OTHER_CONTENT);
+      WheelMatchLevel attestedLevel =
+          strictness.effectiveMatchLevel(
+              comparison.resultIgnoringNotes().orElse(comparison.result()),
+              comparison.resultIgnoringNotes().isPresent());
       // Equal bytes from a plain build depend on no rule.
-      boolean byRules =
-          signed.isAsGoodAs(WheelMatchLevel.COMPILED)
-              && (signed != WheelMatchLevel.MATCH
-                  || (strictness == VerificationStrictness.STRICT && !said.isPlainRebuild()));
+      boolean dependsOnRules =
+          attestedLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
+              && (attestedLevel != WheelMatchLevel.MATCH
+                  || (strictness == VerificationStrictness.STRICT && !provenance.isPlainRebuild()));
       rejectUnless(
-          !byRules || strictness.trusts(published.rules()), AttestationRejectionReason.OLD_RULES);
-      noted =
-          signed != published.result()
-              || (byRules && !VerificationStrictness.NOTES_FAIL.trusts(published.rules()));
-      result = machineCode && published.rules() >= PROOF_RULES ? signed : signed.withoutProof();
+          !dependsOnRules || strictness.trustsRulesVersion(comparison.rulesVersion()),
+          AttestationRejectionReason.OLD_RULES);
+      mayHaveNotes =
+          attestedLevel != comparison.result()
+              || (dependsOnRules
+                  && !VerificationStrictness.NOTES_FAIL.trustsRulesVersion(
+                      comparison.rulesVersion()));
+      result =
+          checksMachineCode && comparison.rulesVersion() >= MIN_RULES_FOR_MACHINE_CODE
+              ? attestedLevel
+              : attestedLevel.withoutMachineCodeProof();
       String summary =
-          result == signed ? published.what() : ResultAndFindingFormatter.OTHER_COMPILER;
-      what = result == WheelMatchLevel.MATCH ? summary : result + ": " + summary;
-      if (result == WheelMatchLevel.MATCH && !said.sha256().equals(published.sha256())) {
+          result == attestedLevel
+              ? comparison.summary()
+              : ResultAndFindingFormatter.OTHER_COMPILER_SUMMARY;
+      description = result == WheelMatchLevel.MATCH ? summary : result + ": " + summary;
+      if (result == WheelMatchLevel.MATCH && !provenance.sha256().equals(comparison.sha256())) {
         causes.add(MismatchOrFailureCause.CLOCK);
       }
-      if (result == WheelMatchLevel.EQUIVALENT && published.otherInstructions()) {
+      if (result == WheelMatchLevel.EQUIVALENT && comparison.hasDifferentInstructions()) {
         causes.add(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
       }
-    } else if (!said.sha256().equals(asked.sha256())) {
+    } else if (!provenance.sha256().equals(query.sha256())) {
       result = WheelMatchLevel.DIFFERS;
-      what = "built other bytes from the same source";
-      String path = statement.path().replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL);
-      other = Optional.of(new TrustedBuilderVotes.File(path, said.sha256()));
-    } else if (asked.expected().isPresent()) {
-      requireExpectedInputs(said, asked.expected().get());
+      description = "built other bytes from the same source";
+      String path =
+          statement.path().replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL_SUFFIX);
+      differingWheel =
+          Optional.of(new TrustedBuilderVotes.AttestationStoreFile(path, provenance.sha256()));
+    } else if (query.expectedInputs().isPresent()) {
+      requireExpectedInputs(provenance, query.expectedInputs().get());
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(
         builder.name(),
         Optional.of(result),
-        what,
-        said.source().isPresent() && !noted ? Optional.of(statement) : Optional.empty(),
-        other,
+        description,
+        provenance.sdistSha256().isPresent() && !mayHaveNotes
+            ? Optional.of(statement)
+            : Optional.empty(),
+        differingWheel,
         causes,
         false);
   }
 
   private static void requireTrustedAndRelevant(
-      TrustedBuildersConfig.TrustedBuilder builder, SlsaProvenance said, Question asked)
+      TrustedBuildersConfig.TrustedBuilder builder, SlsaProvenance provenance, WheelQuery query)
       throws AttestationRejectedException {
-    rejectUnless(builder.isTrustedAt(said.time()), AttestationRejectionReason.NOT_VALID_THEN);
     rejectUnless(
-        said.source().orElse(asked.source()).equals(asked.source()),
+        builder.isTrustedAt(provenance.finishTime()), AttestationRejectionReason.NOT_VALID_THEN);
+    rejectUnless(
+        provenance.sdistSha256().orElse(query.sdistSha256()).equals(query.sdistSha256()),
         AttestationRejectionReason.SOURCE);
-    String file = said.published().map(SlsaProvenance.Published::file).orElse(said.file());
-    rejectUnless(file.equals(asked.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
+    String fileName =
+        provenance
+            .comparison()
+            .map(SlsaProvenance.PublishedWheelComparison::fileName)
+            .orElse(provenance.fileName());
+    rejectUnless(fileName.equals(query.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
   }
 
-  private static void requireExpectedInputs(SlsaProvenance said, ExpectedBuildInputs expected)
+  private static void requireExpectedInputs(
+      SlsaProvenance provenance, ExpectedBuildInputs expectedInputs)
       throws AttestationRejectedException {
     rejectUnless(
-        BuildRecord.parseInputs(said.parameters())
+        BuildRecord.parseInputs(provenance.buildParameters())
             .filter(inputs ->
-                expected.findMismatches(inputs).isEmpty()
-                    && expected.findOverriddenSettings(inputs).isEmpty())
+                expectedInputs.findMismatches(inputs).isEmpty()
+                    && expectedInputs.findOverriddenSettings(inputs).isEmpty())
             .isPresent(),
         AttestationRejectionReason.SETTINGS);
     rejectUnless(
-        said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(),
+        provenance.rulesVersion() >= MIN_RULES_FOR_UNLOCKED_BUILD
+            || expectedInputs.lockedPins().isPresent(),
         AttestationRejectionReason.RECORD_ALONE);
   }
 }

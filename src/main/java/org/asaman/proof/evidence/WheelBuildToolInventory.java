@@ -28,63 +28,69 @@ import tools.jackson.databind.JsonNode;
 
 /// What a wheel was built with, as asaman's lock, its build record or a statement on it says.
 ///
-/// @param isPublished whether somebody else may have built the wheel, so that `packages` are those
-///   of a rebuild
-/// @param packages as package URLs
-/// @param isComplete whether `packages` names everything that went into the wheel
-/// @param candidates the libraries that its build could bundle, if the wheel is not there to tell
-/// @param declared what the wheel itself names, which may be incomplete
+/// @param isPublished whether somebody else may have built the wheel, so that `packageUrls` are
+///   those of a rebuild
+/// @param packageUrls as package URLs
+/// @param isComplete whether `packageUrls` names everything that went into the wheel
+/// @param possiblyBundledLibraries the libraries that its build could bundle, if the wheel is not
+///   there to tell
+/// @param declaredComponents what the wheel itself names, which may be incomplete
 public record WheelBuildToolInventory(
-    String wheel,
+    String wheelFileName,
     String sha256,
     boolean isPublished,
-    List<String> packages,
+    List<String> packageUrls,
     boolean isComplete,
-    List<SbomComponent> candidates,
-    List<SbomComponent> declared) {
-  private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
+    List<SbomComponent> possiblyBundledLibraries,
+    List<SbomComponent> declaredComponents) {
+  private static final Pattern PURL_PATTERN =
+      Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// Describes a wheel of a synced project by its pins and, if its file is there, by its content.
   ///
-  /// @param repairs whether the project bundles libraries into its wheels
+  /// @param bundlesLibraries whether the project bundles libraries into its wheels
   public static WheelBuildToolInventory of(
-      String fileName, SbomWheelWithBuildInputs shipped, boolean repairs) {
-    SbomPythonPackage wheel = shipped.wheel();
-    if (shipped.isPublished()) {
-      return unknown(fileName, wheel.sha256(), wheel.file());
+      String fileName, SbomWheelWithBuildInputs wheelWithInputs, boolean bundlesLibraries) {
+    SbomPythonPackage wheel = wheelWithInputs.wheel();
+    if (wheelWithInputs.isPublished()) {
+      return forUnknownBuild(fileName, wheel.sha256(), wheel.file());
     }
     boolean isPure = WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
-    List<SbomComponent> embedded = new EmbeddedLibraryAndCrateFinder(shipped).all();
-    List<String> packages =
+    List<SbomComponent> embeddedComponents =
+        new EmbeddedLibraryAndCrateFinder(wheelWithInputs).components();
+    List<String> packageUrls =
         Stream.of(
-                shipped.tools().stream()
+                wheelWithInputs.buildTools().stream()
                     .map(tool -> SbomComponent.purl("pypi", tool.name(), tool.version())),
                 AuditwheelDownloader.PINS.stream()
-                    .filter(_ -> repairs && !isPure)
+                    .filter(_ -> bundlesLibraries && !isPure)
                     .map(tool ->
                         SbomComponent.purl("pypi", tool.name().value(), tool.version().toString())),
-                embedded.stream().map(SbomComponent::purl))
+                embeddedComponents.stream().map(SbomComponent::purl))
             .flatMap(purls -> purls)
             .toList();
     // Only the file shows what a build has bundled, or linked statically from its own source.
-    boolean hidesLibraries = !isPure && wheel.file().isEmpty();
-    List<SbomComponent> candidates =
-        shipped.toolchain().stream()
-            .filter(_ -> hidesLibraries)
-            .map(pin -> SbomComponent.of(pin.name(), pin.version().orElse(""), ""))
+    boolean mayHaveUnknownLibraries = !isPure && wheel.file().isEmpty();
+    List<SbomComponent> possiblyBundledLibraries =
+        wheelWithInputs.toolchain().stream()
+            .filter(_ -> mayHaveUnknownLibraries)
+            .map(condaPackage ->
+                SbomComponent.of(condaPackage.name(), condaPackage.version().orElse(""), ""))
             .toList();
 
     return new WheelBuildToolInventory(
         fileName,
         wheel.sha256(),
         false,
-        packages,
-        !hidesLibraries,
-        candidates,
-        embedded.stream().filter(component -> !PURL.matcher(component.purl()).matches()).toList());
+        packageUrls,
+        !mayHaveUnknownLibraries,
+        possiblyBundledLibraries,
+        embeddedComponents.stream()
+            .filter(component -> !PURL_PATTERN.matcher(component.purl()).matches())
+            .toList());
   }
 
-  private static WheelBuildToolInventory unknown(
+  private static WheelBuildToolInventory forUnknownBuild(
       String fileName, String sha256, Optional<Path> wheel) {
     return new WheelBuildToolInventory(
         fileName,
@@ -103,34 +109,35 @@ public record WheelBuildToolInventory(
       InTotoStatement statement;
       if (file.toString().endsWith(BuildRecord.SUFFIX)) {
         statement =
-            SlsaProvenance.of(BuildRecord.read(file), AttestationAuthor.now(Optional.empty(), ""));
+            SlsaProvenance.createBuildStatement(
+                BuildRecord.read(file), AttestationAuthor.atCurrentTime(Optional.empty(), ""));
       } else if (file.toString().endsWith(InTotoStatement.SUFFIX)) {
         statement = InTotoStatement.readUnverified(Files.readAllBytes(file));
       } else if (file.toString().endsWith(".whl")) {
         return Optional.of(
-            unknown(
+            forUnknownBuild(
                 fileName,
                 Digest.ofFile(file).hash(),
                 Optional.of(file).filter(wheel -> !AvailableWheelInventory.hasRecord(wheel))));
       } else {
         return Optional.empty();
       }
-      JsonNode published = statement.predicate().at("/runDetails/byproducts/0");
-      JsonNode files = statement.predicate().at("/buildDefinition/resolvedDependencies");
-      List<String> packages =
-          files
+      JsonNode publishedWheel = statement.predicate().at("/runDetails/byproducts/0");
+      JsonNode dependencies = statement.predicate().at("/buildDefinition/resolvedDependencies");
+      List<String> packageUrls =
+          dependencies
               .valueStream()
               .skip(1) // the source distribution
               .map(tool -> InTotoStatement.stringAt(tool, "/uri"))
-              .filter(uri -> PURL.matcher(uri).matches())
+              .filter(uri -> PURL_PATTERN.matcher(uri).matches())
               .toList();
       return Optional.of(
-          published.isObject()
+          publishedWheel.isObject()
               ? new WheelBuildToolInventory(
-                  InTotoStatement.stringAt(published, "/name"),
-                  InTotoStatement.stringAt(published, "/digest/sha256"),
+                  InTotoStatement.stringAt(publishedWheel, "/name"),
+                  InTotoStatement.stringAt(publishedWheel, "/digest/sha256"),
                   true,
-                  packages,
+                  packageUrls,
                   true,
                   List.of(),
                   List.of())
@@ -138,13 +145,13 @@ public record WheelBuildToolInventory(
                   statement.fileName(),
                   statement.sha256(),
                   false,
-                  packages,
-                  files.isArray(),
+                  packageUrls,
+                  dependencies.isArray(),
                   List.of(),
                   List.of()));
     } catch (AttestationRejectedException _) {
-      return AttestationFolder.isStatement(fileName)
-          ? Optional.of(unknown(fileName, "", Optional.empty()))
+      return AttestationFolder.isAttestationFileName(fileName)
+          ? Optional.of(forUnknownBuild(fileName, "", Optional.empty()))
           : Optional.empty();
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
@@ -152,56 +159,64 @@ public record WheelBuildToolInventory(
   }
 
   /// The packages among them that are meant, such as `setuptools 80.9.0`.
-  public List<String> matching(Requirement wanted) {
-    return packages.stream().flatMap(purl -> matching(purl, wanted).stream()).distinct().toList();
+  public List<String> findMatchingPackages(Requirement requirement) {
+    return packageUrls.stream()
+        .flatMap(purl -> describeIfMatching(purl, requirement).stream())
+        .distinct()
+        .toList();
   }
 
-  private static Optional<String> matching(String purl, Requirement wanted) {
-    Matcher parts = PURL.matcher(purl);
-    if (!parts.matches() || !hasName(purl, parts.group(2), wanted)) {
+  private static Optional<String> describeIfMatching(String purl, Requirement requirement) {
+    Matcher matcher = PURL_PATTERN.matcher(purl);
+    if (!matcher.matches() || !matchesName(purl, matcher.group(2), requirement)) {
       return Optional.empty();
     }
-    String version = URLDecoder.decode(parts.group(3), StandardCharsets.UTF_8);
+    String version = URLDecoder.decode(matcher.group(3), StandardCharsets.UTF_8);
 
-    String kind =
-        switch (parts.group(1)) {
+    String labelPrefix =
+        switch (matcher.group(1)) {
           case "pypi" -> "";
           case "cargo" -> "crate ";
           default -> "the bundled library ";
         };
-    return isMeant(version, wanted)
-        ? Optional.of(kind + parts.group(2) + " " + version)
+    return mayMatchVersion(version, requirement)
+        ? Optional.of(labelPrefix + matcher.group(2) + " " + version)
         : Optional.empty();
   }
 
   /// The same for its own bill of materials.
-  public List<String> declaring(Requirement wanted) {
-    return describe(declared, wanted);
+  public List<String> findMatchingDeclaredComponents(Requirement requirement) {
+    return describeMatches(declaredComponents, requirement);
   }
 
   /// Returns the matching libraries among those that the wheel may bundle.
-  public List<String> matchingCandidates(Requirement wanted) {
-    return describe(candidates, wanted);
+  public List<String> findMatchingPossibleLibraries(Requirement requirement) {
+    return describeMatches(possiblyBundledLibraries, requirement);
   }
 
-  private static List<String> describe(List<SbomComponent> components, Requirement wanted) {
+  private static List<String> describeMatches(
+      List<SbomComponent> components, Requirement requirement) {
     return components.stream()
-        .filter(
-            part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))
-        .map(part ->
-            (part.hasPurlType("cargo") ? "crate " : "") + part.name() + " " + part.version())
+        .filter(component ->
+            matchesName(component.purl(), component.name(), requirement)
+                && mayMatchVersion(component.version(), requirement))
+        .map(component ->
+            (component.hasPurlType("cargo") ? "crate " : "")
+                + component.name()
+                + " "
+                + component.version())
         .toList();
   }
 
   /// A package or a crate has one name. A library has others in each distribution.
-  private static boolean hasName(String purl, String name, Requirement wanted) {
+  private static boolean matchesName(String purl, String name, Requirement requirement) {
     return purl.matches("pkg:(pypi|cargo)/.*")
-        ? ProjectName.normalize(name).equals(wanted.name().value())
-        : KnownNativeLibrary.matchesPackage(wanted.name(), name);
+        ? ProjectName.normalize(name).equals(requirement.name().value())
+        : KnownNativeLibrary.matchesPackage(requirement.name(), name);
   }
 
   /// A version that cannot be compared may be meant.
-  private static boolean isMeant(String version, Requirement wanted) {
-    return Version.tryParse(version).map(wanted.specifier()::contains).orElse(true);
+  private static boolean mayMatchVersion(String version, Requirement requirement) {
+    return Version.tryParse(version).map(requirement.specifier()::contains).orElse(true);
   }
 }

@@ -12,10 +12,10 @@ import java.util.Map;
 /// mistake, a publisher still could not add their difference to anything.
 final class SymbolicExpressionInterner {
   /// A longer sum stays a term of its own, so that the work stays bounded.
-  private static final int MOST_SUMMANDS = 8;
+  private static final int MAX_SUMMANDS = 8;
 
-  private static final int MOST_TERMS = 1_000_000;
-  private static final int MOST_DEPTH = 200;
+  private static final int MAX_TERMS = 1_000_000;
+  private static final int MAX_RECURSION_DEPTH = 200;
 
   sealed interface Term {}
 
@@ -23,144 +23,155 @@ final class SymbolicExpressionInterner {
   record Constant(long value) implements Term {}
 
   /// The same value wherever it occurs, such as an address.
-  record Symbol(Object meaning) implements Term {}
+  record Symbol(Object identity) implements Term {}
 
   /// The result of some function. Both sides mean the same function by a name.
-  record Result(Object name, List<Integer> inputs) implements Term {}
+  record Operation(Object name, List<Integer> inputs) implements Term {}
 
   /// A sum of multiples, in so many bytes.
-  record Sum(int bytes, List<Summand> summands, long constant) implements Term {}
+  record Sum(int widthBytes, List<Summand> summands, long constant) implements Term {}
 
   record Summand(int term, long factor) {}
 
   /// The lowest bytes of a term.
-  record Low(int of, int bytes) implements Term {}
+  record LowBytes(int operand, int widthBytes) implements Term {}
 
   /// The upper four of eight bytes.
-  record High(int of) implements Term {}
+  record HighHalf(int operand) implements Term {}
 
-  record Halves(int low, int high) implements Term {}
+  record JoinedHalves(int low, int high) implements Term {}
 
   /// Four bytes whose lowest ones were replaced.
-  record Patched(int old, int low, int bytes) implements Term {}
+  record PartialWrite(int oldValue, int low, int widthBytes) implements Term {}
 
-  private final Map<Term, Integer> numbers = new HashMap<>();
+  private final Map<Term, Integer> idsByTerm = new HashMap<>();
   private final List<Term> terms = new ArrayList<>();
-  private final Map<Low, Integer> lows = new HashMap<>();
-  final int zero = constant(0);
-  private int depth;
+  private final Map<LowBytes, Integer> lowBytesCache = new HashMap<>();
+  final int zero = internConstant(0);
+  private int recursionDepth;
 
-  int of(Term term) {
-    return numbers.computeIfAbsent(
+  int intern(Term term) {
+    return idsByTerm.computeIfAbsent(
         term,
         _ -> {
-          X86FunctionProofFailedException.require(terms.size() < MOST_TERMS, "it is too large");
+          X86FunctionProofFailedException.require(terms.size() < MAX_TERMS, "it is too large");
           terms.add(term);
           return terms.size() - 1;
         });
   }
 
-  Term get(int number) {
-    return terms.get(number);
+  Term getTerm(int termId) {
+    return terms.get(termId);
   }
 
-  int constant(long value) {
-    return of(new Constant(value));
+  int internConstant(long value) {
+    return intern(new Constant(value));
   }
 
-  int result(Object name, Integer... inputs) {
-    return of(new Result(name, List.of(inputs)));
+  int internOperation(Object name, Integer... inputs) {
+    return intern(new Operation(name, List.of(inputs)));
   }
 
   /// Whether it has the same value at every place in the function.
-  boolean isFixed(int term) {
-    return switch (get(term)) {
+  boolean isInvariant(int term) {
+    return switch (getTerm(term)) {
       case Constant _, Symbol _ -> true;
-      case Low(int of, _) -> isFixed(of);
-      case High(int of) -> isFixed(of);
-      case Result _, Sum _, Halves _, Patched _ -> false;
+      case LowBytes(int operand, _) -> isInvariant(operand);
+      case HighHalf(int operand) -> isInvariant(operand);
+      case Operation _, Sum _, JoinedHalves _, PartialWrite _ -> false;
     };
   }
 
   /// A value of fewer than eight bytes is a number without sign, so widening it needs no term.
-  int low(int term, int bytes) {
-    if (bytes >= Long.BYTES) {
+  int truncate(int term, int widthBytes) {
+    if (widthBytes >= Long.BYTES) {
       return term;
     }
-    Integer low = lows.get(new Low(term, bytes));
-    if (low == null) {
-      X86FunctionProofFailedException.require(++depth < MOST_DEPTH, "it is too large");
-      low = newLow(term, bytes);
-      depth--;
-      lows.put(new Low(term, bytes), low);
+    Integer truncatedTerm = lowBytesCache.get(new LowBytes(term, widthBytes));
+    if (truncatedTerm == null) {
+      X86FunctionProofFailedException.require(
+          ++recursionDepth < MAX_RECURSION_DEPTH, "it is too large");
+      truncatedTerm = truncateUncached(term, widthBytes);
+      recursionDepth--;
+      lowBytesCache.put(new LowBytes(term, widthBytes), truncatedTerm);
     }
-    return low;
+    return truncatedTerm;
   }
 
-  private int newLow(int term, int bytes) {
-    return switch (get(term)) {
-      case Constant(long value) -> constant(cut(value, bytes));
-      case Low(int of, int own) -> own <= bytes ? term : low(of, bytes);
-      case Halves(int low, _) -> low(low, bytes);
-      case Patched(_, int low, int own) when own >= bytes -> low(low, bytes);
-      case Patched _ when bytes == Integer.BYTES -> term;
-      case Sum sum -> sum.bytes <= bytes ? term : sum(bytes, sum.summands, sum.constant);
-      case High _ when bytes == Integer.BYTES -> term;
-      case Symbol _, Result _, High _, Patched _ -> of(new Low(term, bytes));
+  private int truncateUncached(int term, int widthBytes) {
+    return switch (getTerm(term)) {
+      case Constant(long value) -> internConstant(maskToWidth(value, widthBytes));
+      case LowBytes(int operand, int termWidthBytes) ->
+          termWidthBytes <= widthBytes ? term : truncate(operand, widthBytes);
+      case JoinedHalves(int low, _) -> truncate(low, widthBytes);
+      case PartialWrite(_, int low, int termWidthBytes) when termWidthBytes >= widthBytes ->
+          truncate(low, widthBytes);
+      case PartialWrite _ when widthBytes == Integer.BYTES -> term;
+      case Sum sum ->
+          sum.widthBytes <= widthBytes ? term : internSum(widthBytes, sum.summands, sum.constant);
+      case HighHalf _ when widthBytes == Integer.BYTES -> term;
+      case Symbol _, Operation _, HighHalf _, PartialWrite _ ->
+          intern(new LowBytes(term, widthBytes));
     };
   }
 
-  int high(int term) {
-    return switch (get(term)) {
-      case Constant(long value) -> constant(value >>> 32);
-      case Halves(_, int high) -> high;
-      default -> low(term, Integer.BYTES) == term ? zero : of(new High(term));
+  int extractHighHalf(int term) {
+    return switch (getTerm(term)) {
+      case Constant(long value) -> internConstant(value >>> 32);
+      case JoinedHalves(_, int high) -> high;
+      default -> truncate(term, Integer.BYTES) == term ? zero : intern(new HighHalf(term));
     };
   }
 
   /// Both halves have at most four bytes.
-  int whole(int low, int high) {
+  int joinHalves(int low, int high) {
     if (high == zero) {
       return low;
     }
-    if (get(high) instanceof High(int of) && low(of, Integer.BYTES) == low) {
-      return of;
+    if (getTerm(high) instanceof HighHalf(int operand) && truncate(operand, Integer.BYTES) == low) {
+      return operand;
     }
-    return get(low) instanceof Constant(long small) && get(high) instanceof Constant(long large)
-        ? constant(large << 32 | small)
-        : of(new Halves(low, high));
+    return getTerm(low) instanceof Constant(long lowValue)
+            && getTerm(high) instanceof Constant(long highValue)
+        ? internConstant(highValue << 32 | lowValue)
+        : intern(new JoinedHalves(low, high));
   }
 
-  int plus(int bytes, int one, int other, long factor) {
-    return sum(bytes, List.of(new Summand(one, 1), new Summand(other, factor)), 0);
+  int addScaled(int widthBytes, int left, int right, long factor) {
+    return internSum(widthBytes, List.of(new Summand(left, 1), new Summand(right, factor)), 0);
   }
 
-  private int sum(int bytes, List<Summand> summands, long constant) {
-    List<Summand> all = new ArrayList<>();
-    long fixed = constant;
+  private int internSum(int widthBytes, List<Summand> summands, long constant) {
+    List<Summand> flatSummands = new ArrayList<>();
+    long constantTotal = constant;
     for (Summand summand : summands) {
-      int term = low(summand.term, bytes);
+      int term = truncate(summand.term, widthBytes);
       long factor = summand.factor;
-      switch (get(term)) {
-        case Constant(long value) -> fixed += factor * value;
-        case Sum inner when inner.bytes == bytes && inner.summands.size() < MOST_SUMMANDS -> {
-          inner.summands.forEach(
-              part -> all.add(new Summand(part.term, cut(factor * part.factor, bytes))));
-          fixed += factor * inner.constant;
+      switch (getTerm(term)) {
+        case Constant(long value) -> constantTotal += factor * value;
+        case Sum nestedSum
+            when nestedSum.widthBytes == widthBytes && nestedSum.summands.size() < MAX_SUMMANDS -> {
+          nestedSum.summands.forEach(nestedSummand ->
+              flatSummands.add(
+                  new Summand(
+                      nestedSummand.term, maskToWidth(factor * nestedSummand.factor, widthBytes))));
+          constantTotal += factor * nestedSum.constant;
         }
-        default -> all.add(new Summand(term, cut(factor, bytes)));
+        default -> flatSummands.add(new Summand(term, maskToWidth(factor, widthBytes)));
       }
     }
-    if (all.isEmpty()) {
-      return constant(cut(fixed, bytes));
+    if (flatSummands.isEmpty()) {
+      return internConstant(maskToWidth(constantTotal, widthBytes));
     }
-    all.sort(Comparator.comparingInt(Summand::term).thenComparingLong(Summand::factor));
-    return (cut(fixed, bytes) == 0 && all.size() == 1 && all.getFirst().factor == 1)
-        ? all.getFirst().term
-        : of(new Sum(bytes, all, cut(fixed, bytes)));
+    flatSummands.sort(Comparator.comparingInt(Summand::term).thenComparingLong(Summand::factor));
+    return (maskToWidth(constantTotal, widthBytes) == 0
+            && flatSummands.size() == 1
+            && flatSummands.getFirst().factor == 1)
+        ? flatSummands.getFirst().term
+        : intern(new Sum(widthBytes, flatSummands, maskToWidth(constantTotal, widthBytes)));
   }
 
-  private static long cut(long value, int bytes) {
-    return bytes >= Long.BYTES ? value : value & ((1L << (8 * bytes)) - 1);
+  private static long maskToWidth(long value, int widthBytes) {
+    return widthBytes >= Long.BYTES ? value : value & ((1L << (8 * widthBytes)) - 1);
   }
 }

@@ -15,155 +15,164 @@ import java.util.stream.IntStream;
 /// Runs one side from an address up to its next branch or its end. Calls are events on the way.
 final class X86BasicBlockInterpreter {
   /// Where it goes on, and with which registers.
-  record Next(long address, X86SymbolicRegisterState state) {}
+  record Successor(long address, X86SymbolicRegisterState state) {}
 
-  final List<Next> next = new ArrayList<>();
+  final List<Successor> successors = new ArrayList<>();
 
   /// The tables whose entries are among those places.
-  final List<Long> followed = new ArrayList<>();
+  final List<Long> followedJumpTables = new ArrayList<>();
 
-  final X86InstructionInterpreter effects;
-  int length;
+  final X86InstructionInterpreter instructionInterpreter;
+  int instructionCount;
 
   private final X86Function function;
   private final X86CallingConventions conventions;
   private final SymbolicExpressionInterner terms;
   private final X86SymbolicRegisterState state;
 
-  private String rules = "";
+  private String lastUnwindRules = "";
 
   X86BasicBlockInterpreter(
       X86Function function,
       X86CallingConventions conventions,
       SymbolicExpressionInterner terms,
-      InstructionInfoFactory facts,
+      InstructionInfoFactory infoFactory,
       X86SymbolicRegisterState state) {
     this.function = function;
     this.conventions = conventions;
     this.terms = terms;
     this.state = state;
 
-    this.effects = new X86InstructionInterpreter(function, terms, facts, state);
+    this.instructionInterpreter =
+        new X86InstructionInterpreter(function, terms, infoFactory, state);
   }
 
-  /// @param reached gets the address of each instruction that runs
-  void run(long start, Set<Long> reached) {
-    for (long at = start; at != 0; length++) {
-      Instruction instruction = function.instructions().get(Math.abs(at));
-      if (instruction == null || length > function.instructions().size()) {
+  /// @param reachedAddresses gets the address of each instruction that runs
+  void run(long startAddress, Set<Long> reachedAddresses) {
+    for (long address = startAddress; address != 0; instructionCount++) {
+      Instruction instruction = function.instructions().get(Math.abs(address));
+      if (instruction == null || instructionCount > function.instructions().size()) {
         throw new X86FunctionProofFailedException(
             "it runs out of its instructions, or in a circle");
       }
-      reached.add(instruction.getIP());
-      at = at < 0 ? leave(instruction) : step(instruction);
+      reachedAddresses.add(instruction.getIP());
+      address = address < 0 ? executeDirectTailCall(instruction) : executeInstruction(instruction);
     }
   }
 
   /// Returns the address of the next instruction, or 0.
-  private long step(Instruction instruction) {
+  private long executeInstruction(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.NOP) {
       return instruction.getNextIP();
     }
-    String now = function.unwinding(instruction.getIP(), false).rules();
-    if (!now.equals(rules)) {
-      effects.events.add(terms.result(now));
-      rules = now;
+    String unwindRules = function.unwindInfoAt(instruction.getIP(), false).rules();
+    if (!unwindRules.equals(lastUnwindRules)) {
+      instructionInterpreter.events.add(terms.internOperation(unwindRules));
+      lastUnwindRules = unwindRules;
     }
     switch (instruction.getCode()) {
       case Code.JMP_REL8_64, Code.JMP_REL32_64 -> {
-        return isInside(instruction) ? instruction.getNearBranchTarget() : leave(instruction);
+        return targetsSameFunction(instruction)
+            ? instruction.getNearBranchTarget()
+            : executeDirectTailCall(instruction);
       }
       case Code.CALL_REL32_64, Code.CALL_RM64 -> {
-        return call(instruction);
+        return executeCall(instruction);
       }
-      case Code.JMP_RM64 -> jump(instruction);
-      case Code.RETNQ -> end("return", terms.zero, conventions.results());
+      case Code.JMP_RM64 -> executeIndirectJump(instruction);
+      case Code.RETNQ -> recordFunctionExit("return", terms.zero, conventions.returnRegisterMask());
       case Code.UD2, Code.INT3 -> {
-        var _ = effects.happen("trap", List.of(terms.constant(instruction.getCode())));
+        var _ =
+            instructionInterpreter.recordEvent(
+                "trap", List.of(terms.internConstant(instruction.getCode())));
         // A handler of the signal can go on after `int3`.
         if (instruction.getCode() == Code.INT3) {
           return instruction.getNextIP();
         }
       }
       case Code.ENDBR64 -> {
-        effects.events.add(terms.result("endbr64"));
+        instructionInterpreter.events.add(terms.internOperation("endbr64"));
         return instruction.getNextIP();
       }
       default -> {
         if (!instruction.isJccShortOrNear()) {
-          effects.run(instruction);
+          instructionInterpreter.execute(instruction);
           return instruction.getNextIP();
         }
-        branch(instruction);
+        executeConditionalBranch(instruction);
       }
     }
     return 0;
   }
 
-  private boolean isInside(Instruction branch) {
+  private boolean targetsSameFunction(Instruction branch) {
     return function.instructions().containsKey(branch.getNearBranchTarget());
   }
 
   /// The negated address of a branch stands for its jump to another function.
-  private void branch(Instruction instruction) {
+  private void executeConditionalBranch(Instruction instruction) {
     X86FunctionProofFailedException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
-    X86SymbolicRegisterState.Condition condition = state.condition(instruction);
-    var _ = effects.happen("branch", List.of(condition.term()));
-    List<Long> ways =
+    X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
+    var _ = instructionInterpreter.recordEvent("branch", List.of(condition.term()));
+    List<Long> successorAddresses =
         List.of(
-            isInside(instruction) ? instruction.getNearBranchTarget() : -instruction.getIP(),
+            targetsSameFunction(instruction)
+                ? instruction.getNearBranchTarget()
+                : -instruction.getIP(),
             instruction.getNextIP());
-    (condition.negated() ? ways.reversed() : ways)
-        .forEach(address -> next.add(new Next(address, state)));
+    (condition.isNegated() ? successorAddresses.reversed() : successorAddresses)
+        .forEach(address -> successors.add(new Successor(address, state)));
   }
 
-  private long leave(Instruction jump) {
-    X86Function.Target target = function.target(jump.getIP());
-    tailCall(
-        terms.of(new SymbolicExpressionInterner.Symbol(target)),
-        conventions.callee(target.address()));
+  private long executeDirectTailCall(Instruction jump) {
+    X86Function.ExternalTarget target = function.resolveTarget(jump.getIP());
+    recordTailCall(
+        terms.intern(new SymbolicExpressionInterner.Symbol(target)),
+        conventions.calleeEffectsAt(target.address()));
     return 0;
   }
 
   /// What the callee does not write, it hands on to this function's callers.
-  private void tailCall(int target, X86CallingConventions.Callee callee) {
-    effects.events.add(count(callee));
-    end(
+  private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
+    instructionInterpreter.events.add(readVectorArgumentCount(callee));
+    recordFunctionExit(
         "jump",
         target,
-        callee.reads() | (conventions.results() & (~callee.writes() | callee.keeps())));
+        callee.readMask()
+            | (conventions.returnRegisterMask()
+                & (~callee.writeMask() | callee.maybePreservedMask())));
   }
 
-  private void jump(Instruction instruction) {
-    int target = effects.read(instruction, 0, Long.BYTES);
-    Optional<Long> table = table(target);
-    if (table.isPresent()) {
-      var _ = effects.happen("switch", List.of(target));
+  private void executeIndirectJump(Instruction instruction) {
+    int target = instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
+    Optional<Long> tableAddress = findJumpTable(target);
+    if (tableAddress.isPresent()) {
+      var _ = instructionInterpreter.recordEvent("switch", List.of(target));
     } else {
-      tailCall(target, X86CallingConventions.Callee.UNKNOWN);
+      recordTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
     }
     // A jump that is not known to be a switch may still be one.
     function
-        .tables()
+        .jumpTables()
         .forEach((address, entries) -> {
-          if (table.orElse(address).equals(address)) {
+          if (tableAddress.orElse(address).equals(address)) {
             X86FunctionProofFailedException.require(
                 function.instructions().keySet().containsAll(entries), "a table leads out of it");
-            entries.forEach(entry -> next.add(new Next(entry, state)));
-            followed.add(address);
+            entries.forEach(entry -> successors.add(new Successor(entry, state)));
+            followedJumpTables.add(address);
           }
         });
   }
 
   /// A switch adds an entry of its table to the table's address.
-  private Optional<Long> table(int target) {
-    if (terms.get(target) instanceof SymbolicExpressionInterner.Sum sum
+  private Optional<Long> findJumpTable(int target) {
+    if (terms.getTerm(target) instanceof SymbolicExpressionInterner.Sum sum
         && sum.summands().size() == 2) {
       for (SymbolicExpressionInterner.Summand summand : sum.summands()) {
-        if (terms.get(summand.term())
-                instanceof SymbolicExpressionInterner.Symbol(X86Function.Target table)
-            && function.tables().containsKey(table.address())) {
+        if (terms.getTerm(summand.term())
+                instanceof SymbolicExpressionInterner.Symbol(X86Function.ExternalTarget table)
+            && function.jumpTables().containsKey(table.address())) {
           return Optional.of(table.address());
         }
       }
@@ -171,59 +180,69 @@ final class X86BasicBlockInterpreter {
     return Optional.empty();
   }
 
-  private void end(String name, int target, long registers) {
-    var _ = effects.happen(name, inputs(target, registers | X86RegisterBitmasks.PRESERVED));
+  private void recordFunctionExit(String eventName, int target, long registerMask) {
+    var _ =
+        instructionInterpreter.recordEvent(
+            eventName, collectEventInputs(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
   }
 
-  private long call(Instruction instruction) {
-    boolean direct = instruction.getCode() == Code.CALL_REL32_64;
-    X86CallingConventions.Callee callee =
-        direct
-            ? conventions.callee(function.target(instruction.getIP()).address())
-            : X86CallingConventions.Callee.UNKNOWN;
+  private long executeCall(Instruction instruction) {
+    boolean isDirect = instruction.getCode() == Code.CALL_REL32_64;
+    X86CallingConventions.CalleeEffects callee =
+        isDirect
+            ? conventions.calleeEffectsAt(function.resolveTarget(instruction.getIP()).address())
+            : X86CallingConventions.CalleeEffects.UNKNOWN;
     int target =
-        direct
-            ? terms.of(new SymbolicExpressionInterner.Symbol(function.target(instruction.getIP())))
-            : effects.read(instruction, 0, Long.BYTES);
-    X86Function.Unwinding unwinding = function.unwinding(instruction.getNextIP() - 1, true);
-    effects.events.addAll(List.of(count(callee), terms.result(unwinding.rules())));
-    int call =
-        effects.happen(
+        isDirect
+            ? terms.intern(
+                new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())))
+            : instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
+    X86Function.UnwindInfo unwindInfo = function.unwindInfoAt(instruction.getNextIP() - 1, true);
+    instructionInterpreter.events.addAll(
+        List.of(readVectorArgumentCount(callee), terms.internOperation(unwindInfo.rules())));
+    int callEvent =
+        instructionInterpreter.recordEvent(
             "call",
-            inputs(target, callee.reads() | unwinding.needed() | 1 << X86RegisterBitmasks.RSP));
-    for (int register = 0; register <= X86RegisterBitmasks.ALL; register++) {
-      if (X86RegisterBitmasks.has(callee.writes(), register)) {
-        boolean mayKeep = X86RegisterBitmasks.has(callee.keeps(), register);
+            collectEventInputs(
+                target,
+                callee.readMask()
+                    | unwindInfo.requiredRegisterMask()
+                    | 1 << X86RegisterBitmasks.RSP));
+    for (int register = 0; register <= X86RegisterBitmasks.FLAGS_INDEX; register++) {
+      if (X86RegisterBitmasks.contains(callee.writeMask(), register)) {
+        boolean mayPreserve = X86RegisterBitmasks.contains(callee.maybePreservedMask(), register);
         state.set(
             register,
-            terms.result(
+            terms.internOperation(
                 "after",
-                call,
-                terms.constant(register),
-                mayKeep ? state.get(register) : terms.zero));
+                callEvent,
+                terms.internConstant(register),
+                mayPreserve ? state.get(register) : terms.zero));
       }
     }
-    if (unwinding.handler() != 0) {
-      X86SymbolicRegisterState thrown = state.copy();
+    if (unwindInfo.handlerAddress() != 0) {
+      X86SymbolicRegisterState handlerState = state.copy();
       // The unwinder sets rax and rdx, and takes pushed arguments off the stack.
       List.of(0, 2, X86RegisterBitmasks.RSP)
           .forEach(register ->
-              thrown.set(register, terms.result("thrown", call, terms.constant(register))));
-      next.add(new Next(unwinding.handler(), thrown));
+              handlerState.set(
+                  register,
+                  terms.internOperation("thrown", callEvent, terms.internConstant(register))));
+      successors.add(new Successor(unwindInfo.handlerAddress(), handlerState));
     }
-    boolean goesOn =
-        callee.returns() && function.instructions().containsKey(instruction.getNextIP());
-    return goesOn ? instruction.getNextIP() : 0;
+    boolean continuesAfterCall =
+        callee.mayReturn() && function.instructions().containsKey(instruction.getNextIP());
+    return continuesAfterCall ? instruction.getNextIP() : 0;
   }
 
-  private int count(X86CallingConventions.Callee callee) {
-    return callee.takesCount() ? state.read(Register.AL) : terms.zero;
+  private int readVectorArgumentCount(X86CallingConventions.CalleeEffects callee) {
+    return callee.mayBeVariadic() ? state.read(Register.AL) : terms.zero;
   }
 
-  private List<Integer> inputs(int target, long registers) {
+  private List<Integer> collectEventInputs(int target, long registerMask) {
     List<Integer> inputs = new ArrayList<>(List.of(target));
-    IntStream.rangeClosed(0, X86RegisterBitmasks.ALL)
-        .filter(register -> X86RegisterBitmasks.has(registers, register))
+    IntStream.rangeClosed(0, X86RegisterBitmasks.FLAGS_INDEX)
+        .filter(register -> X86RegisterBitmasks.contains(registerMask, register))
         .map(state::get)
         .forEach(inputs::add);
     return inputs;

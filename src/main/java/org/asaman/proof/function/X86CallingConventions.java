@@ -5,19 +5,28 @@ package org.asaman.proof.function;
 public interface X86CallingConventions {
   /// What a call does to the registers.
   ///
-  /// @param reads what it may read
-  /// @param writes what it may leave changed
-  /// @param keeps which of those a caller may still find as they were
-  /// @param takesCount whether `al` may tell it the number of vector arguments
-  record Callee(long reads, long writes, long keeps, boolean takesCount, boolean returns) {
-    public static final Callee UNKNOWN =
-        new Callee(
-            X86RegisterBitmasks.POINTER_ARGUMENTS, X86RegisterBitmasks.SCRATCH, 0, true, true);
+  /// @param readMask what it may read
+  /// @param writeMask what it may leave changed
+  /// @param maybePreservedMask which of those a caller may still find as they were
+  /// @param mayBeVariadic whether `al` may tell it the number of vector arguments
+  record CalleeEffects(
+      long readMask,
+      long writeMask,
+      long maybePreservedMask,
+      boolean mayBeVariadic,
+      boolean mayReturn) {
+    public static final CalleeEffects UNKNOWN =
+        new CalleeEffects(
+            X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS,
+            X86RegisterBitmasks.CALLER_SAVED,
+            0,
+            true,
+            true);
   }
 
-  Callee callee(long address);
+  CalleeEffects calleeEffectsAt(long address);
 
   /// What callers may rely on after the function has returned, beside what every function
   /// preserves.
-  long results();
+  long returnRegisterMask();
 }

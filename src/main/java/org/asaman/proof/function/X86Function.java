@@ -9,18 +9,19 @@ import java.util.Map;
 public interface X86Function {
   /// Something outside the function, the same for both sides.
   ///
-  /// @param part tells the end of one section from the start of the next
+  /// @param regionStart tells the end of one section from the start of the next
   /// @param isConstant whether its bytes never change, and can always be read
-  record Target(long address, long part, boolean isConstant) {}
+  record ExternalTarget(long address, long regionStart, boolean isConstant) {}
 
   /// What the unwinder knows at an instruction.
   ///
   /// @param rules the same text for the same rules
-  /// @param needed the registers that it takes as they are, as a set of [X86RegisterBitmasks]
-  /// @param handler where an exception continues; 0 for nowhere
-  record Unwinding(String rules, long needed, long handler) {}
+  /// @param requiredRegisterMask the registers that it takes as they are, as a set of
+  ///   [X86RegisterBitmasks]
+  /// @param handlerAddress where an exception continues; 0 for nowhere
+  record UnwindInfo(String rules, long requiredRegisterMask, long handlerAddress) {}
 
-  long entry();
+  long entryAddress();
 
   /// By address.
   Map<Long, Instruction> instructions();
@@ -28,13 +29,13 @@ public interface X86Function {
   /// What an instruction refers to outside the function.
   ///
   /// @throws NotSame if the rebuilt function refers to no such thing
-  Target target(long instruction);
+  ExternalTarget resolveTarget(long instructionAddress);
 
-  /// Where each entry leads, for each table of jumps by its [Target#address].
-  Map<Long, List<Long>> tables();
+  /// Where each entry leads, for each table of jumps by its [ExternalTarget#address].
+  Map<Long, List<Long>> jumpTables();
 
   /// The rules at an address.
   ///
   /// @param isCall whether the address is the last byte of a call
-  Unwinding unwinding(long address, boolean isCall);
+  UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

@@ -18,34 +18,36 @@ import java.util.stream.IntStream;
 /// Walks two functions in step, until it knows for each pair of places which registers are equal
 /// there on every path.
 public final class X86FunctionEquivalenceProver {
-  private static final int STEPS_FOR_AN_INSTRUCTION = 300;
-  private static final int MOST_PLACES = 50_000;
+  private static final int MAX_STEPS_PER_INSTRUCTION = 300;
+  private static final int MAX_BLOCK_PAIRS = 50_000;
 
-  private record Place(long rebuilt, long published, int undefinedFlags) {}
+  private record BlockPair(long rebuiltAddress, long publishedAddress, int undefinedFlags) {}
 
-  private final X86Function rebuilt;
-  private final X86Function published;
+  private final X86Function rebuiltFunction;
+  private final X86Function publishedFunction;
   private final X86CallingConventions conventions;
   private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
-  private final InstructionInfoFactory facts = new InstructionInfoFactory();
+  private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
   /// For the registers of both sides: a fixed term, or the negated number of a class of equal
   /// values.
-  private final Map<Place, int[]> known = new HashMap<>();
+  private final Map<BlockPair, int[]> valueClassesByPair = new HashMap<>();
 
-  private final NavigableSet<Place> open =
+  private final NavigableSet<BlockPair> worklist =
       new TreeSet<>(
-          Comparator.comparingLong(Place::rebuilt)
-              .thenComparingLong(Place::published)
-              .thenComparingInt(Place::undefinedFlags));
-  private final Set<Long> reachedRebuilt = new HashSet<>();
-  private final Set<Long> reachedPublished = new HashSet<>();
-  private final Set<Long> followed = new HashSet<>();
+          Comparator.comparingLong(BlockPair::rebuiltAddress)
+              .thenComparingLong(BlockPair::publishedAddress)
+              .thenComparingInt(BlockPair::undefinedFlags));
+  private final Set<Long> reachedRebuiltAddresses = new HashSet<>();
+  private final Set<Long> reachedPublishedAddresses = new HashSet<>();
+  private final Set<Long> followedJumpTables = new HashSet<>();
 
   private X86FunctionEquivalenceProver(
-      X86Function rebuilt, X86Function published, X86CallingConventions conventions) {
-    this.rebuilt = rebuilt;
-    this.published = published;
+      X86Function rebuiltFunction,
+      X86Function publishedFunction,
+      X86CallingConventions conventions) {
+    this.rebuiltFunction = rebuiltFunction;
+    this.publishedFunction = publishedFunction;
     this.conventions = conventions;
   }
 
@@ -53,105 +55,126 @@ public final class X86FunctionEquivalenceProver {
   ///
   /// @throws NotSame otherwise, and if that cannot be shown
   public static void prove(
-      X86Function rebuilt, X86Function published, X86CallingConventions conventions) {
-    new X86FunctionEquivalenceProver(rebuilt, published, conventions).walk();
+      X86Function rebuiltFunction,
+      X86Function publishedFunction,
+      X86CallingConventions conventions) {
+    new X86FunctionEquivalenceProver(rebuiltFunction, publishedFunction, conventions)
+        .compareAllPaths();
   }
 
-  private void walk() {
-    arrive(
-        new Place(rebuilt.entry(), published.entry(), 0),
-        IntStream.range(0, 2 * X86SymbolicRegisterState.PLACES)
-            .map(place -> -1 - place % X86SymbolicRegisterState.PLACES)
+  private void compareAllPaths() {
+    mergeIncomingState(
+        new BlockPair(rebuiltFunction.entryAddress(), publishedFunction.entryAddress(), 0),
+        IntStream.range(0, 2 * X86SymbolicRegisterState.SLOT_COUNT)
+            .map(slot -> -1 - slot % X86SymbolicRegisterState.SLOT_COUNT)
             .toArray());
-    for (int steps = 0; !open.isEmpty(); ) {
+    for (int steps = 0; !worklist.isEmpty(); ) {
       X86FunctionProofFailedException.require(
-          steps < STEPS_FOR_AN_INSTRUCTION * rebuilt.instructions().size()
-              && known.size() < MOST_PLACES,
+          steps < MAX_STEPS_PER_INSTRUCTION * rebuiltFunction.instructions().size()
+              && valueClassesByPair.size() < MAX_BLOCK_PAIRS,
           "it is too large");
-      steps += compare(open.removeFirst());
+      steps += compareBlocks(worklist.removeFirst());
     }
     X86FunctionProofFailedException.require(
-        isAllReached(rebuilt, reachedRebuilt) && isAllReached(published, reachedPublished),
+        areAllInstructionsReached(rebuiltFunction, reachedRebuiltAddresses)
+            && areAllInstructionsReached(publishedFunction, reachedPublishedAddresses),
         "nothing leads to some instructions");
     X86FunctionProofFailedException.require(
-        followed.containsAll(rebuilt.tables().keySet()), "no jump uses one of its tables");
+        followedJumpTables.containsAll(rebuiltFunction.jumpTables().keySet()),
+        "no jump uses one of its tables");
   }
 
-  private static boolean isAllReached(X86Function function, Set<Long> reached) {
+  private static boolean areAllInstructionsReached(
+      X86Function function, Set<Long> reachedAddresses) {
     return function.instructions().values().stream()
-        .allMatch(one -> one.getMnemonic() == Mnemonic.NOP || reached.contains(one.getIP()));
+        .allMatch(instruction ->
+            instruction.getMnemonic() == Mnemonic.NOP
+                || reachedAddresses.contains(instruction.getIP()));
   }
 
   /// Returns the number of steps.
-  private int compare(Place place) {
+  private int compareBlocks(BlockPair pair) {
 
-    X86BasicBlockInterpreter ours =
-        new X86BasicBlockInterpreter(rebuilt, conventions, terms, facts, state(place, 0));
-    X86BasicBlockInterpreter theirs =
+    X86BasicBlockInterpreter rebuiltBlock =
         new X86BasicBlockInterpreter(
-            published, conventions, terms, facts, state(place, X86SymbolicRegisterState.PLACES));
-    ours.run(place.rebuilt, reachedRebuilt);
-    theirs.run(place.published, reachedPublished);
-    if (!ours.effects.events.equals(theirs.effects.events)
-        || ours.next.size() != theirs.next.size()) {
+            rebuiltFunction, conventions, terms, infoFactory, createEntryState(pair, 0));
+    X86BasicBlockInterpreter publishedBlock =
+        new X86BasicBlockInterpreter(
+            publishedFunction,
+            conventions,
+            terms,
+            infoFactory,
+            createEntryState(pair, X86SymbolicRegisterState.SLOT_COUNT));
+    rebuiltBlock.run(pair.rebuiltAddress, reachedRebuiltAddresses);
+    publishedBlock.run(pair.publishedAddress, reachedPublishedAddresses);
+    if (!rebuiltBlock.instructionInterpreter.events.equals(
+            publishedBlock.instructionInterpreter.events)
+        || rebuiltBlock.successors.size() != publishedBlock.successors.size()) {
       throw new X86FunctionProofFailedException(
-          "they differ after 0x%x and 0x%x".formatted(place.rebuilt, place.published));
+          "they differ after 0x%x and 0x%x".formatted(pair.rebuiltAddress, pair.publishedAddress));
     }
-    followed.addAll(ours.followed);
-    for (int i = 0; i < ours.next.size(); i++) {
-      X86BasicBlockInterpreter.Next one = ours.next.get(i);
-      X86BasicBlockInterpreter.Next other = theirs.next.get(i);
-      Map<Integer, Integer> numbers = new HashMap<>();
-      arrive(
-          new Place(
-              one.address(), other.address(), one.state().undefined | other.state().undefined),
-          IntStream.concat(Arrays.stream(one.state().places), Arrays.stream(other.state().places))
+    followedJumpTables.addAll(rebuiltBlock.followedJumpTables);
+    for (int i = 0; i < rebuiltBlock.successors.size(); i++) {
+      X86BasicBlockInterpreter.Successor rebuiltSuccessor = rebuiltBlock.successors.get(i);
+      X86BasicBlockInterpreter.Successor publishedSuccessor = publishedBlock.successors.get(i);
+      Map<Integer, Integer> classIds = new HashMap<>();
+      mergeIncomingState(
+          new BlockPair(
+              rebuiltSuccessor.address(),
+              publishedSuccessor.address(),
+              rebuiltSuccessor.state().undefinedFlags | publishedSuccessor.state().undefinedFlags),
+          IntStream.concat(
+                  Arrays.stream(rebuiltSuccessor.state().slots),
+                  Arrays.stream(publishedSuccessor.state().slots))
               .map(term ->
-                  terms.isFixed(term)
+                  terms.isInvariant(term)
                       ? term
-                      : numbers.computeIfAbsent(term, _ -> -1 - numbers.size()))
+                      : classIds.computeIfAbsent(term, _ -> -1 - classIds.size()))
               .toArray());
     }
-    return ours.length + theirs.length + ours.next.size();
+    return rebuiltBlock.instructionCount
+        + publishedBlock.instructionCount
+        + rebuiltBlock.successors.size();
   }
 
   /// A class that holds the half of a register has at most four bytes, wherever else it occurs.
-  private X86SymbolicRegisterState state(Place at, int from) {
-    int[] classes = Objects.requireNonNull(known.get(at));
-    Set<Integer> halves =
-        IntStream.range(0, classes.length)
-            .filter(
-                place -> X86SymbolicRegisterState.isHalf(place % X86SymbolicRegisterState.PLACES))
-            .mapToObj(place -> classes[place])
+  private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
+    int[] valueClasses = Objects.requireNonNull(valueClassesByPair.get(pair));
+    Set<Integer> halfWidthClasses =
+        IntStream.range(0, valueClasses.length)
+            .filter(slot ->
+                X86SymbolicRegisterState.isHalfRegisterSlot(
+                    slot % X86SymbolicRegisterState.SLOT_COUNT))
+            .mapToObj(slot -> valueClasses[slot])
             .collect(Collectors.toSet());
-    int[] places = new int[X86SymbolicRegisterState.PLACES];
+    int[] slots = new int[X86SymbolicRegisterState.SLOT_COUNT];
     Arrays.setAll(
-        places,
-        place -> {
-          int number = classes[from + place];
-          return number >= 0
-              ? number
-              : terms.low(
-                  terms.result("value", terms.constant(number)),
-                  halves.contains(number) ? Integer.BYTES : Long.BYTES);
+        slots,
+        slot -> {
+          int valueClass = valueClasses[firstSlot + slot];
+          return valueClass >= 0
+              ? valueClass
+              : terms.truncate(
+                  terms.internOperation("value", terms.internConstant(valueClass)),
+                  halfWidthClasses.contains(valueClass) ? Integer.BYTES : Long.BYTES);
         });
-    return new X86SymbolicRegisterState(terms, places, at.undefinedFlags);
+    return new X86SymbolicRegisterState(terms, slots, pair.undefinedFlags);
   }
 
   /// Keeps equal only what is equal on this path too.
-  private void arrive(Place place, int[] classes) {
-    int[] before = known.getOrDefault(place, classes);
-    Map<List<Integer>, Integer> numbers = new HashMap<>();
-    int[] both = new int[classes.length];
+  private void mergeIncomingState(BlockPair pair, int[] valueClasses) {
+    int[] previousClasses = valueClassesByPair.getOrDefault(pair, valueClasses);
+    Map<List<Integer>, Integer> classIds = new HashMap<>();
+    int[] mergedClasses = new int[valueClasses.length];
     Arrays.setAll(
-        both,
+        mergedClasses,
         i ->
-            before[i] >= 0 && before[i] == classes[i]
-                ? before[i]
-                : numbers.computeIfAbsent(
-                    List.of(before[i], classes[i]), _ -> -1 - numbers.size()));
-    if (!Arrays.equals(known.put(place, both), both)) {
-      open.add(place);
+            previousClasses[i] >= 0 && previousClasses[i] == valueClasses[i]
+                ? previousClasses[i]
+                : classIds.computeIfAbsent(
+                    List.of(previousClasses[i], valueClasses[i]), _ -> -1 - classIds.size()));
+    if (!Arrays.equals(valueClassesByPair.put(pair, mergedClasses), mergedClasses)) {
+      worklist.add(pair);
     }
   }
 }

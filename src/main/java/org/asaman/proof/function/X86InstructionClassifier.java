@@ -9,20 +9,20 @@ import java.util.Set;
 
 /// What the checker knows of instructions, beside which operands they read and write.
 final class X86InstructionClassifier {
-  private static final Set<Integer> COMMUTATIVE =
-      named(
+  private static final Set<Integer> COMMUTATIVE_MNEMONICS =
+      parseMnemonics(
           "ADD AND OR XOR IMUL TEST PADDB PADDW PADDD PADDQ PAND POR PXOR ANDPS ANDPD ORPS ORPD XORPS XORPD PMULUDQ PMULLW PCMPEQB PCMPEQW PCMPEQD");
 
   /// They give 0 if both operands are one register.
-  private static final Set<Integer> CLEARING = named("XOR SUB PXOR XORPS XORPD");
+  private static final Set<Integer> ZEROING_MNEMONICS = parseMnemonics("XOR SUB PXOR XORPS XORPD");
 
   /// They copy all bytes of an operand.
-  private static final Set<Integer> MOVES =
-      named("MOV MOVZX MOVAPS MOVAPD MOVUPS MOVUPD MOVDQA MOVDQU");
+  private static final Set<Integer> MOVE_MNEMONICS =
+      parseMnemonics("MOV MOVZX MOVAPS MOVAPD MOVUPS MOVUPD MOVDQA MOVDQU");
 
   /// They compute values from values, and never trap.
-  private static final Set<Integer> PURE =
-      named(
+  private static final Set<Integer> PURE_MNEMONICS =
+      parseMnemonics(
           """
           ADC SBB SUB CMP NEG NOT INC DEC MUL SHL SAL SHR SAR ROL ROR SHLD SHRD BT BTS BTR BTC BSF BSR BSWAP XCHG LZCNT TZCNT POPCNT
           MOVSX MOVSXD CBW CWDE CDQE CWD CDQ CQO MOVD MOVQ MOVSS MOVSD MOVHPS MOVHPD MOVLPS MOVLPD MOVHLPS MOVLHPS MOVMSKPS MOVMSKPD PMOVMSKB
@@ -34,8 +34,8 @@ final class X86InstructionClassifier {
 
   /// They can trap, set the flags of floating point, or touch memory in ways of their own. Both
   /// sides must have each, in order.
-  private static final Set<Integer> ORDERED =
-      named(
+  private static final Set<Integer> SIDE_EFFECT_MNEMONICS =
+      parseMnemonics(
           """
           DIV IDIV XADD CMPXCHG MFENCE LFENCE SFENCE PAUSE PREFETCHT0 PREFETCHT1 PREFETCHT2 PREFETCHNTA
           MOVSB MOVSW MOVSQ STOSB STOSW STOSD STOSQ CMPSB SCASB
@@ -44,47 +44,48 @@ final class X86InstructionClassifier {
           """);
 
   /// They need no alignment of 16 bytes.
-  private static final Set<Integer> UNALIGNED = named("MOVUPS MOVUPD MOVDQU");
+  private static final Set<Integer> UNALIGNED_MOVES = parseMnemonics("MOVUPS MOVUPD MOVDQU");
 
-  private static final Set<Integer> CONDITIONAL_MOVES = conditional("CMOV");
-  private static final Set<Integer> SETS = conditional("SET");
+  private static final Set<Integer> CONDITIONAL_MOVES = expandConditionCodes("CMOV");
+  private static final Set<Integer> SETCC_MNEMONICS = expandConditionCodes("SET");
 
   private X86InstructionClassifier() {}
 
-  private static Set<Integer> conditional(String stem) {
-    return named(stem + "O NO B AE E NE BE A S NS P NP L GE LE G".replace(" ", " " + stem));
+  private static Set<Integer> expandConditionCodes(String prefix) {
+    return parseMnemonics(
+        prefix + "O NO B AE E NE BE A S NS P NP L GE LE G".replace(" ", " " + prefix));
   }
 
-  private static Set<Integer> named(String names) {
-    Set<Integer> numbers = new HashSet<>();
+  private static Set<Integer> parseMnemonics(String names) {
+    Set<Integer> mnemonics = new HashSet<>();
     for (String name : names.strip().split("\\s+")) {
       try {
-        numbers.add(Mnemonic.class.getField(name).getInt(null));
+        mnemonics.add(Mnemonic.class.getField(name).getInt(null));
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException(name, e);
       }
     }
-    return numbers;
+    return mnemonics;
   }
 
   static boolean isCommutative(int mnemonic) {
-    return COMMUTATIVE.contains(mnemonic);
+    return COMMUTATIVE_MNEMONICS.contains(mnemonic);
   }
 
   static boolean isMove(Instruction instruction) {
-    return MOVES.contains(instruction.getMnemonic());
+    return MOVE_MNEMONICS.contains(instruction.getMnemonic());
   }
 
   static boolean isConditionalMove(Instruction instruction) {
     return CONDITIONAL_MOVES.contains(instruction.getMnemonic());
   }
 
-  static boolean isSet(Instruction instruction) {
-    return SETS.contains(instruction.getMnemonic());
+  static boolean isSetcc(Instruction instruction) {
+    return SETCC_MNEMONICS.contains(instruction.getMnemonic());
   }
 
-  static boolean clears(Instruction instruction) {
-    return CLEARING.contains(instruction.getMnemonic())
+  static boolean isZeroingIdiom(Instruction instruction) {
+    return ZEROING_MNEMONICS.contains(instruction.getMnemonic())
         && instruction.getOp0Kind() == OpKind.REGISTER
         && instruction.getOp1Kind() == OpKind.REGISTER
         && instruction.getOp0Register() == instruction.getOp1Register();
@@ -92,31 +93,33 @@ final class X86InstructionClassifier {
 
   static boolean needsAlignment(Instruction instruction) {
     return MemorySize.getSize(instruction.getMemorySize()) == 16
-        && !UNALIGNED.contains(instruction.getMnemonic());
+        && !UNALIGNED_MOVES.contains(instruction.getMnemonic());
   }
 
   /// Whether it is an event. A locked instruction is, and so is `xchg` with memory.
   ///
   /// @throws NotSame if the checker does not know it
-  static boolean isOrdered(Instruction instruction) {
+  static boolean hasSideEffects(Instruction instruction) {
     int mnemonic = instruction.getMnemonic();
-    boolean inMemory = instruction.getOp0Kind() == OpKind.MEMORY;
+    boolean hasMemoryDestination = instruction.getOp0Kind() == OpKind.MEMORY;
     X86FunctionProofFailedException.require(
-        PURE.contains(mnemonic) || COMMUTATIVE.contains(mnemonic) || ORDERED.contains(mnemonic),
+        PURE_MNEMONICS.contains(mnemonic)
+            || COMMUTATIVE_MNEMONICS.contains(mnemonic)
+            || SIDE_EFFECT_MNEMONICS.contains(mnemonic),
         "an unknown instruction");
     // With a register for the number of the bit, these reach memory far from their operand.
     X86FunctionProofFailedException.require(
-        !(inMemory
+        !(hasMemoryDestination
             && instruction.getOp1Kind() == OpKind.REGISTER
             && Set.of(Mnemonic.BT, Mnemonic.BTS, Mnemonic.BTR, Mnemonic.BTC).contains(mnemonic)),
         "a bit in memory");
     // They have two results, which could be meant for one register.
     X86FunctionProofFailedException.require(
-        inMemory || (mnemonic != Mnemonic.XADD && mnemonic != Mnemonic.CMPXCHG),
+        hasMemoryDestination || (mnemonic != Mnemonic.XADD && mnemonic != Mnemonic.CMPXCHG),
         "an exchange between registers");
-    return ORDERED.contains(mnemonic)
+    return SIDE_EFFECT_MNEMONICS.contains(mnemonic)
         || instruction.getLockPrefix()
         || instruction.isStringInstruction()
-        || (mnemonic == Mnemonic.XCHG && inMemory);
+        || (mnemonic == Mnemonic.XCHG && hasMemoryDestination);
   }
 }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /// Runs instructions that continue with the next one: changes the state, and notes the events.
 final class X86InstructionInterpreter {
-  private static final Set<Integer> SHIFTS =
+  private static final Set<Integer> SHIFT_MNEMONICS =
       Set.of(
           Mnemonic.SHL,
           Mnemonic.SAL,
@@ -36,41 +36,42 @@ final class X86InstructionInterpreter {
 
   private final X86Function function;
   private final SymbolicExpressionInterner terms;
-  private final InstructionInfoFactory facts;
+  private final InstructionInfoFactory infoFactory;
 
   /// The reads of the stack frame since memory last changed. Their order makes no difference.
   private final List<Integer> frameReads = new ArrayList<>();
 
   /// Stands for the content of all memory.
-  private int memory;
+  private int memoryTerm;
 
-  private int reads;
+  private int readCount;
 
   X86InstructionInterpreter(
       X86Function function,
       SymbolicExpressionInterner terms,
-      InstructionInfoFactory facts,
+      InstructionInfoFactory infoFactory,
       X86SymbolicRegisterState state) {
     this.function = function;
     this.terms = terms;
-    this.facts = facts;
+    this.infoFactory = infoFactory;
     this.state = state;
-    this.memory = terms.result("memory");
+    this.memoryTerm = terms.internOperation("memory");
   }
 
   /// Notes an event after which memory may be different, and returns a term that stands for it.
-  int happen(Object name, List<Integer> inputs) {
+  int recordEvent(Object name, List<Integer> inputs) {
     events.add(
-        terms.of(
-            new SymbolicExpressionInterner.Result("frame", frameReads.stream().sorted().toList())));
+        terms.intern(
+            new SymbolicExpressionInterner.Operation(
+                "frame", frameReads.stream().sorted().toList())));
     frameReads.clear();
-    events.add(terms.of(new SymbolicExpressionInterner.Result(name, List.copyOf(inputs))));
-    memory = terms.result("after", memory, events.getLast());
-    return memory;
+    events.add(terms.intern(new SymbolicExpressionInterner.Operation(name, List.copyOf(inputs))));
+    memoryTerm = terms.internOperation("after", memoryTerm, events.getLast());
+    return memoryTerm;
   }
 
-  void run(Instruction instruction) {
-    int stack = state.get(X86RegisterBitmasks.RSP);
+  void execute(Instruction instruction) {
+    int stackPointer = state.get(X86RegisterBitmasks.RSP);
     X86FunctionProofFailedException.require(
         instruction.getEncoding() == EncodingKind.LEGACY
             && !instruction.getXacquirePrefix()
@@ -78,105 +79,117 @@ final class X86InstructionInterpreter {
         "an unknown encoding");
     switch (instruction.getCode()) {
       case Code.PUSH_R64, Code.PUSH_RM64, Code.PUSHQ_IMM8, Code.PUSHQ_IMM32 -> {
-        int value = read(instruction, 0, Long.BYTES);
-        state.set(X86RegisterBitmasks.RSP, terms.plus(Long.BYTES, stack, terms.constant(-8), 1));
-        var _ = happen("push", List.of(stack, value));
+        int value = readOperand(instruction, 0, Long.BYTES);
+        state.set(
+            X86RegisterBitmasks.RSP,
+            terms.addScaled(Long.BYTES, stackPointer, terms.internConstant(-8), 1));
+        var _ = recordEvent("push", List.of(stackPointer, value));
       }
-      case Code.POP_R64 -> pop(instruction.getOp0Register(), stack);
+      case Code.POP_R64 -> pop(instruction.getOp0Register(), stackPointer);
       case Code.LEAVEQ -> pop(Register.RBP, state.read(Register.RBP));
       case Code.LEA_R32_M, Code.LEA_R64_M ->
-          state.write(instruction.getOp0Register(), offset(instruction));
-      default -> compute(instruction);
+          state.write(instruction.getOp0Register(), computeEffectiveAddress(instruction));
+      default -> executeDataInstruction(instruction);
     }
     // No known instruction reads the auxiliary carry.
-    state.undefined |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
-    if (state.get(X86RegisterBitmasks.RSP) != stack) {
+    state.undefinedFlags |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
+    if (state.get(X86RegisterBitmasks.RSP) != stackPointer) {
       var _ =
-          happen(
+          recordEvent(
               "stack",
               List.of(state.get(X86RegisterBitmasks.RSP))); // a signal overwrites what lies below
     }
   }
 
-  private void pop(int register, int from) {
-    int value = happen("pop", List.of(from));
-    state.set(X86RegisterBitmasks.RSP, terms.plus(Long.BYTES, from, terms.constant(8), 1));
+  private void pop(int register, int stackAddress) {
+    int value = recordEvent("pop", List.of(stackAddress));
+    state.set(
+        X86RegisterBitmasks.RSP,
+        terms.addScaled(Long.BYTES, stackAddress, terms.internConstant(8), 1));
     state.write(register, value);
   }
 
-  private void compute(Instruction instruction) {
+  private void executeDataInstruction(Instruction instruction) {
     int mnemonic = instruction.getMnemonic();
-    int bytes = bytes(instruction, 0);
+    int widthBytes = operandSizeBytes(instruction, 0);
     if (X86InstructionClassifier.isMove(instruction)) {
-      write(instruction, 0, read(instruction, 1, bytes));
-    } else if (X86InstructionClassifier.isSet(instruction)) {
-      X86SymbolicRegisterState.Condition condition = state.condition(instruction);
-      write(instruction, 0, terms.result(condition.negated() ? "unless" : "if", condition.term()));
-    } else if (X86InstructionClassifier.isConditionalMove(instruction)) {
-      X86SymbolicRegisterState.Condition condition = state.condition(instruction);
-      int moved = read(instruction, 1, bytes);
-      int kept = read(instruction, 0, bytes);
-      write(
+      writeOperand(instruction, 0, readOperand(instruction, 1, widthBytes));
+    } else if (X86InstructionClassifier.isSetcc(instruction)) {
+      X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
+      writeOperand(
           instruction,
           0,
-          terms.result(
+          terms.internOperation(condition.isNegated() ? "unless" : "if", condition.term()));
+    } else if (X86InstructionClassifier.isConditionalMove(instruction)) {
+      X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
+      int sourceValue = readOperand(instruction, 1, widthBytes);
+      int destinationValue = readOperand(instruction, 0, widthBytes);
+      writeOperand(
+          instruction,
+          0,
+          terms.internOperation(
               "choice",
               condition.term(),
-              condition.negated() ? kept : moved,
-              condition.negated() ? moved : kept));
-    } else if (X86InstructionClassifier.clears(instruction)) {
-      write(instruction, 0, terms.zero);
+              condition.isNegated() ? destinationValue : sourceValue,
+              condition.isNegated() ? sourceValue : destinationValue));
+    } else if (X86InstructionClassifier.isZeroingIdiom(instruction)) {
+      writeOperand(instruction, 0, terms.zero);
       setFlags(instruction, terms.zero, terms.zero);
-    } else if (!X86InstructionClassifier.isOrdered(instruction)
+    } else if (!X86InstructionClassifier.hasSideEffects(instruction)
         && instruction.getOpCount() == 2
         && (X86InstructionClassifier.isCommutative(mnemonic)
             || mnemonic == Mnemonic.SUB
             || mnemonic == Mnemonic.CMP)) {
-      int left = read(instruction, 0, bytes);
-      int right = read(instruction, 1, bytes);
+      int left = readOperand(instruction, 0, widthBytes);
+      int right = readOperand(instruction, 1, widthBytes);
       if (mnemonic == Mnemonic.ADD || mnemonic == Mnemonic.SUB) {
-        write(instruction, 0, terms.plus(bytes, left, right, mnemonic == Mnemonic.ADD ? 1 : -1));
-      } else if (mnemonic != Mnemonic.CMP && mnemonic != Mnemonic.TEST) {
-        write(
+        writeOperand(
             instruction,
             0,
-            terms.result(List.of(mnemonic, bytes), Math.min(left, right), Math.max(left, right)));
+            terms.addScaled(widthBytes, left, right, mnemonic == Mnemonic.ADD ? 1 : -1));
+      } else if (mnemonic != Mnemonic.CMP && mnemonic != Mnemonic.TEST) {
+        writeOperand(
+            instruction,
+            0,
+            terms.internOperation(
+                List.of(mnemonic, widthBytes), Math.min(left, right), Math.max(left, right)));
       }
       setFlags(instruction, left, right);
     } else {
-      computeAny(instruction);
+      executeAsOpaqueOperation(instruction);
     }
   }
 
   /// The same instruction gives the same results from the same inputs. Its form is part of its
   /// name.
-  private void computeAny(Instruction instruction) {
-    InstructionInfo info = facts.getInfo(instruction);
+  private void executeAsOpaqueOperation(Instruction instruction) {
+    InstructionInfo info = infoFactory.getInfo(instruction);
     List<Integer> inputs = new ArrayList<>();
-    List<Integer> implicit = implicitRegisters(instruction);
-    boolean ordered = X86InstructionClassifier.isOrdered(instruction);
+    List<Integer> implicitOperands = listImplicitRegisters(instruction);
+    boolean hasSideEffects = X86InstructionClassifier.hasSideEffects(instruction);
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int kind = instruction.getOpKind(operand);
-      if (ordered && kind == OpKind.MEMORY) {
-        inputs.add(address(instruction));
+      if (hasSideEffects && kind == OpKind.MEMORY) {
+        inputs.add(computeLinearAddress(instruction));
       } else if (!instruction.isStringInstruction()
           && (kind == OpKind.MEMORY
               ? info.getOpAccess(operand) != OpAccess.WRITE
-              : kind != OpKind.REGISTER || !replacesWhole(instruction, info, operand))) {
-        inputs.add(read(instruction, operand, Long.BYTES));
+              : kind != OpKind.REGISTER || !isWriteOnlyRegister(instruction, info, operand))) {
+        inputs.add(readOperand(instruction, operand, Long.BYTES));
       }
       // Without a match, bsf and a failed cmpxchg keep the upper half too.
-      if (kind == OpKind.REGISTER && mayKeep(instruction, info.getOpAccess(operand))) {
-        inputs.add(state.get(X86RegisterBitmasks.number(instruction.getOpRegister(operand))));
+      if (kind == OpKind.REGISTER
+          && mayPreserveDestination(instruction, info.getOpAccess(operand))) {
+        inputs.add(state.get(X86RegisterBitmasks.bitIndexOf(instruction.getOpRegister(operand))));
       }
     }
-    implicit.stream()
+    implicitOperands.stream()
         .filter(register -> register > 0)
         .forEach(register -> inputs.add(state.read(register)));
     if (instruction.getRflagsRead() != 0 && !instruction.isStringInstruction()) {
-      inputs.add(state.flags(instruction.getRflagsRead()));
+      inputs.add(state.readFlags(instruction.getRflagsRead()));
     }
-    Object name =
+    Object operationKey =
         List.of(
             instruction.getCode(),
             IntStream.range(0, instruction.getOpCount())
@@ -188,36 +201,42 @@ final class X86InstructionInterpreter {
             instruction.getRepnePrefix(),
             instruction.getSegmentPrefix());
     int result =
-        ordered
-            ? happen(name, inputs)
-            : terms.of(new SymbolicExpressionInterner.Result(name, inputs));
+        hasSideEffects
+            ? recordEvent(operationKey, inputs)
+            : terms.intern(new SymbolicExpressionInterner.Operation(operationKey, inputs));
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int access = info.getOpAccess(operand);
       int kind = instruction.getOpKind(operand);
-      int output = terms.result("output", result, terms.constant(operand));
-      if (kind == OpKind.REGISTER && mayKeep(instruction, access)) {
-        state.set(X86RegisterBitmasks.number(instruction.getOpRegister(operand)), output);
+      int output = terms.internOperation("output", result, terms.internConstant(operand));
+      if (kind == OpKind.REGISTER && mayPreserveDestination(instruction, access)) {
+        state.set(X86RegisterBitmasks.bitIndexOf(instruction.getOpRegister(operand)), output);
       } else if ((access == OpAccess.WRITE || access == OpAccess.READ_WRITE)
-          && (kind == OpKind.REGISTER || (kind == OpKind.MEMORY && !ordered))) {
-        write(instruction, operand, output);
+          && (kind == OpKind.REGISTER || (kind == OpKind.MEMORY && !hasSideEffects))) {
+        writeOperand(instruction, operand, output);
       }
     }
-    implicit.stream()
+    implicitOperands.stream()
         .filter(register -> register < 0)
         .forEach(register ->
-            state.write(-register, terms.result("output", result, terms.constant(register))));
+            state.write(
+                -register,
+                terms.internOperation("output", result, terms.internConstant(register))));
     if (instruction.getRflagsModified() != 0) {
       // A count of 0 leaves all flags as they are.
-      boolean perhaps =
+      boolean mayPreserveFlags =
           instruction.isStringInstruction()
-              || (SHIFTS.contains(instruction.getMnemonic())
+              || (SHIFT_MNEMONICS.contains(instruction.getMnemonic())
                   && instruction.getOpKind(instruction.getOpCount() - 1) == OpKind.REGISTER);
       state.setFlags(
-          Mnemonic.INVALID, 0, perhaps ? 0 : instruction.getRflagsModified(), result, terms.zero);
+          Mnemonic.INVALID,
+          0,
+          mayPreserveFlags ? 0 : instruction.getRflagsModified(),
+          result,
+          terms.zero);
     }
   }
 
-  private static boolean mayKeep(Instruction instruction, int access) {
+  private static boolean mayPreserveDestination(Instruction instruction, int access) {
     return access != OpAccess.READ
         && (access == OpAccess.COND_WRITE
             || access == OpAccess.READ_COND_WRITE
@@ -227,22 +246,23 @@ final class X86InstructionInterpreter {
 
   /// Whether the old value of a register plays no part. An instruction that writes only a part of a
   /// vector register also reads it, as iced lists it.
-  private static boolean replacesWhole(Instruction instruction, InstructionInfo info, int operand) {
+  private static boolean isWriteOnlyRegister(
+      Instruction instruction, InstructionInfo info, int operand) {
     return info.getOpAccess(operand) == OpAccess.WRITE
         && instruction.getOpKind(operand) == OpKind.REGISTER;
   }
 
   /// The registers that an instruction uses without naming them: those it reads, and negated those
   /// it writes.
-  private static List<Integer> implicitRegisters(Instruction instruction) {
-    int bytes = instruction.getOpCount() == 1 ? bytes(instruction, 0) : 0;
-    int low = bytes == Long.BYTES ? Register.RAX : Register.EAX;
-    int high = bytes == Long.BYTES ? Register.RDX : Register.EDX;
+  private static List<Integer> listImplicitRegisters(Instruction instruction) {
+    int widthBytes = instruction.getOpCount() == 1 ? operandSizeBytes(instruction, 0) : 0;
+    int lowRegister = widthBytes == Long.BYTES ? Register.RAX : Register.EAX;
+    int highRegister = widthBytes == Long.BYTES ? Register.RDX : Register.EDX;
     if (instruction.isStringInstruction()) {
-      boolean withValue =
+      boolean usesAccumulator =
           instruction.getOp0Kind() == OpKind.REGISTER
               || instruction.getOp1Kind() == OpKind.REGISTER;
-      return withValue
+      return usesAccumulator
           ? List.of(Register.RAX, Register.RCX, -Register.RCX, Register.RDI, -Register.RDI)
           : List.of(
               Register.RCX,
@@ -261,13 +281,15 @@ final class X86InstructionInterpreter {
       case Mnemonic.CQO -> List.of(Register.RAX, -Register.RDX);
       case Mnemonic.CMPXCHG -> List.of(Register.RAX, -Register.RAX);
       case Mnemonic.MUL, Mnemonic.IMUL, Mnemonic.DIV, Mnemonic.IDIV -> {
-        boolean divides =
+        boolean isDivision =
             instruction.getMnemonic() == Mnemonic.DIV || instruction.getMnemonic() == Mnemonic.IDIV;
-        yield bytes == 0
+        yield widthBytes == 0
             ? List.of()
-            : bytes < Integer.BYTES
+            : widthBytes < Integer.BYTES
                 ? List.of(Register.RAX, Register.RDX, -Register.RAX, -Register.RDX)
-                : divides ? List.of(low, high, -low, -high) : List.of(low, -low, -high);
+                : isDivision
+                    ? List.of(lowRegister, highRegister, -lowRegister, -highRegister)
+                    : List.of(lowRegister, -lowRegister, -highRegister);
       }
       default -> List.of();
     };
@@ -277,78 +299,86 @@ final class X86InstructionInterpreter {
     if (instruction.getRflagsModified() != 0) {
       state.setFlags(
           instruction.getMnemonic(),
-          bytes(instruction, 0),
+          operandSizeBytes(instruction, 0),
           instruction.getRflagsModified(),
           left,
           right);
     }
   }
 
-  private static int bytes(Instruction instruction, int operand) {
+  private static int operandSizeBytes(Instruction instruction, int operand) {
     return instruction.getOpCount() > operand && instruction.getOpKind(operand) == OpKind.REGISTER
         ? Register.getSize(instruction.getOpRegister(operand))
         : MemorySize.getSize(instruction.getMemorySize());
   }
 
-  /// @param bytes the size of a number in the instruction itself
-  int read(Instruction instruction, int operand, int bytes) {
+  /// @param immediateBytes the size of a number in the instruction itself
+  int readOperand(Instruction instruction, int operand, int immediateBytes) {
     return switch (instruction.getOpKind(operand)) {
       case OpKind.REGISTER -> state.read(instruction.getOpRegister(operand));
-      case OpKind.MEMORY -> load(instruction);
-      default -> terms.low(terms.constant(instruction.getImmediate(operand)), bytes);
+      case OpKind.MEMORY -> loadFromMemory(instruction);
+      default ->
+          terms.truncate(terms.internConstant(instruction.getImmediate(operand)), immediateBytes);
     };
   }
 
-  private int load(Instruction instruction) {
-    int bytes = MemorySize.getSize(instruction.getMemorySize());
-    int place = place(instruction);
+  private int loadFromMemory(Instruction instruction) {
+    int widthBytes = MemorySize.getSize(instruction.getMemorySize());
+    int memoryAccess = internMemoryAccess(instruction);
     if (instruction.isIPRelativeMemoryOperand()
         && !instruction.hasSegmentPrefix()
-        && function.target(instruction.getIP()).isConstant()
+        && function.resolveTarget(instruction.getIP()).isConstant()
         && !X86InstructionClassifier.needsAlignment(instruction)) {
-      return terms.low(terms.result("constant", place), bytes);
+      return terms.truncate(terms.internOperation("constant", memoryAccess), widthBytes);
     }
     if (instruction.getMemoryBase() == Register.RSP
         && instruction.getMemoryIndex() == Register.NONE
         && !instruction.hasSegmentPrefix()) {
-      frameReads.add(terms.result("read", memory, place));
-      return terms.low(frameReads.getLast(), bytes);
+      frameReads.add(terms.internOperation("read", memoryTerm, memoryAccess));
+      return terms.truncate(frameReads.getLast(), widthBytes);
     }
     // Another thread may write between two reads, so each has a value of its own.
-    events.add(terms.result("read", memory, place, terms.constant(reads++)));
-    return terms.low(events.getLast(), bytes);
+    events.add(
+        terms.internOperation("read", memoryTerm, memoryAccess, terms.internConstant(readCount++)));
+    return terms.truncate(events.getLast(), widthBytes);
   }
 
-  private void write(Instruction instruction, int operand, int value) {
+  private void writeOperand(Instruction instruction, int operand, int value) {
     if (instruction.getOpKind(operand) == OpKind.REGISTER) {
       state.write(instruction.getOpRegister(operand), value);
     } else {
       var _ =
-          happen(
-              "store", List.of(place(instruction), terms.low(value, bytes(instruction, operand))));
+          recordEvent(
+              "store",
+              List.of(
+                  internMemoryAccess(instruction),
+                  terms.truncate(value, operandSizeBytes(instruction, operand))));
     }
   }
 
   /// The address with the size, and whether a wrong alignment faults.
-  private int place(Instruction instruction) {
-    return terms.result(
+  private int internMemoryAccess(Instruction instruction) {
+    return terms.internOperation(
         X86InstructionClassifier.needsAlignment(instruction),
-        address(instruction),
-        terms.constant(MemorySize.getSize(instruction.getMemorySize())));
+        computeLinearAddress(instruction),
+        terms.internConstant(MemorySize.getSize(instruction.getMemorySize())));
   }
 
-  private int address(Instruction instruction) {
+  private int computeLinearAddress(Instruction instruction) {
     return instruction.hasSegmentPrefix()
-        ? terms.result(
-            "segment", terms.constant(instruction.getSegmentPrefix()), offset(instruction))
-        : offset(instruction);
+        ? terms.internOperation(
+            "segment",
+            terms.internConstant(instruction.getSegmentPrefix()),
+            computeEffectiveAddress(instruction))
+        : computeEffectiveAddress(instruction);
   }
 
-  private int offset(Instruction instruction) {
+  private int computeEffectiveAddress(Instruction instruction) {
     int base = instruction.getMemoryBase();
     int index = instruction.getMemoryIndex();
     if (base == Register.RIP) {
-      return terms.of(new SymbolicExpressionInterner.Symbol(function.target(instruction.getIP())));
+      return terms.intern(
+          new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())));
     }
     X86FunctionProofFailedException.require(
         instruction.getMemoryDisplSize() != Integer.BYTES
@@ -356,13 +386,13 @@ final class X86InstructionInterpreter {
             && (index == Register.NONE || Register.isGPR64(index)),
         "a short address");
     int sum =
-        terms.plus(
+        terms.addScaled(
             Long.BYTES,
-            terms.constant(instruction.getMemoryDisplacement64()),
+            terms.internConstant(instruction.getMemoryDisplacement64()),
             base == Register.NONE ? terms.zero : state.read(base),
             1);
     return index == Register.NONE
         ? sum
-        : terms.plus(Long.BYTES, sum, state.read(index), instruction.getMemoryIndexScale());
+        : terms.addScaled(Long.BYTES, sum, state.read(index), instruction.getMemoryIndexScale());
   }
 }

@@ -9,156 +9,186 @@ import java.util.Arrays;
 /// The terms in the registers and flags of one side.
 final class X86SymbolicRegisterState {
   /// A general register has two places, as its lower half is often equal where the whole is not.
-  private static final int VECTORS = 2 * X86RegisterBitmasks.GENERAL;
+  private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
   /// The flags: which instruction set them, its operands, and what it left of earlier flags.
-  private static final int KIND = VECTORS + X86RegisterBitmasks.GENERAL;
+  private static final int FLAG_SETTER_SLOT =
+      FIRST_VECTOR_SLOT + X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
-  private static final int LEFT = KIND + 1;
-  private static final int RIGHT = KIND + 2;
-  private static final int EARLIER = KIND + 3;
-  static final int PLACES = KIND + 4;
+  private static final int LEFT_OPERAND_SLOT = FLAG_SETTER_SLOT + 1;
+  private static final int RIGHT_OPERAND_SLOT = FLAG_SETTER_SLOT + 2;
+  private static final int PREVIOUS_FLAGS_SLOT = FLAG_SETTER_SLOT + 3;
+  static final int SLOT_COUNT = FLAG_SETTER_SLOT + 4;
 
-  private static final int ALL_FLAGS = 63;
+  private static final int STATUS_FLAGS_MASK = 63;
 
-  /// @param changed the flags that depend on the operands alone
-  private record Setter(int mnemonic, int bytes, int changed) {}
+  /// @param changedFlags the flags that depend on the operands alone
+  private record FlagSetter(int mnemonic, int widthBytes, int changedFlags) {}
 
   /// A condition, or its opposite.
-  record Condition(int term, boolean negated) {}
+  record Condition(int term, boolean isNegated) {}
 
-  final int[] places;
+  final int[] slots;
 
   /// The flags that an instruction has left undefined. Processors differ in them.
-  int undefined;
+  int undefinedFlags;
 
   private final SymbolicExpressionInterner terms;
 
-  X86SymbolicRegisterState(SymbolicExpressionInterner terms, int[] places, int undefined) {
-    this.undefined = undefined;
+  X86SymbolicRegisterState(SymbolicExpressionInterner terms, int[] slots, int undefinedFlags) {
+    this.undefinedFlags = undefinedFlags;
     this.terms = terms;
-    this.places = places;
+    this.slots = slots;
   }
 
   X86SymbolicRegisterState copy() {
-    return new X86SymbolicRegisterState(terms, places.clone(), undefined);
+    return new X86SymbolicRegisterState(terms, slots.clone(), undefinedFlags);
   }
 
-  static boolean isHalf(int place) {
-    return place < VECTORS;
+  static boolean isHalfRegisterSlot(int slot) {
+    return slot < FIRST_VECTOR_SLOT;
   }
 
   /// A whole register by its number, or the flags.
-  int get(int register) {
-    if (register == X86RegisterBitmasks.ALL) {
-      return terms.result("flags", places[KIND], places[LEFT], places[RIGHT], places[EARLIER]);
+  int get(int registerIndex) {
+    if (registerIndex == X86RegisterBitmasks.FLAGS_INDEX) {
+      return terms.internOperation(
+          "flags",
+          slots[FLAG_SETTER_SLOT],
+          slots[LEFT_OPERAND_SLOT],
+          slots[RIGHT_OPERAND_SLOT],
+          slots[PREVIOUS_FLAGS_SLOT]);
     }
-    return register < X86RegisterBitmasks.GENERAL
-        ? terms.whole(places[2 * register], places[2 * register + 1])
-        : places[X86RegisterBitmasks.GENERAL + register];
+    return registerIndex < X86RegisterBitmasks.GENERAL_REGISTER_COUNT
+        ? terms.joinHalves(slots[2 * registerIndex], slots[2 * registerIndex + 1])
+        : slots[X86RegisterBitmasks.GENERAL_REGISTER_COUNT + registerIndex];
   }
 
-  void set(int register, int term) {
-    if (register == X86RegisterBitmasks.ALL) {
-      Arrays.fill(places, KIND, PLACES, term);
-    } else if (register < X86RegisterBitmasks.GENERAL) {
-      places[2 * register] = terms.low(term, Integer.BYTES);
-      places[2 * register + 1] = terms.high(term);
+  void set(int registerIndex, int term) {
+    if (registerIndex == X86RegisterBitmasks.FLAGS_INDEX) {
+      Arrays.fill(slots, FLAG_SETTER_SLOT, SLOT_COUNT, term);
+    } else if (registerIndex < X86RegisterBitmasks.GENERAL_REGISTER_COUNT) {
+      slots[2 * registerIndex] = terms.truncate(term, Integer.BYTES);
+      slots[2 * registerIndex + 1] = terms.extractHighHalf(term);
     } else {
-      places[X86RegisterBitmasks.GENERAL + register] = term;
+      slots[X86RegisterBitmasks.GENERAL_REGISTER_COUNT + registerIndex] = term;
     }
   }
 
   /// A register as iced names it.
   int read(int register) {
-    int whole = get(number(register));
-    return isSecondByte(register)
-        ? terms.low(terms.result("second byte", terms.low(whole, 2)), 1)
-        : terms.low(whole, Register.getSize(register));
+    int fullValue = get(requireRegisterIndex(register));
+    return isHighByteRegister(register)
+        ? terms.truncate(terms.internOperation("second byte", terms.truncate(fullValue, 2)), 1)
+        : terms.truncate(fullValue, Register.getSize(register));
   }
 
   void write(int register, int term) {
-    int number = number(register);
-    int bytes = Register.getSize(register);
-    if (isSecondByte(register)) {
-      places[2 * number] =
-          terms.low(
-              terms.result("with second byte", places[2 * number], terms.low(term, 1)),
+    int registerIndex = requireRegisterIndex(register);
+    int widthBytes = Register.getSize(register);
+    if (isHighByteRegister(register)) {
+      slots[2 * registerIndex] =
+          terms.truncate(
+              terms.internOperation(
+                  "with second byte", slots[2 * registerIndex], terms.truncate(term, 1)),
               Integer.BYTES);
-    } else if (bytes < Integer.BYTES) {
-      places[2 * number] =
-          terms.of(
-              new SymbolicExpressionInterner.Patched(
-                  places[2 * number], terms.low(term, bytes), bytes));
+    } else if (widthBytes < Integer.BYTES) {
+      slots[2 * registerIndex] =
+          terms.intern(
+              new SymbolicExpressionInterner.PartialWrite(
+                  slots[2 * registerIndex], terms.truncate(term, widthBytes), widthBytes));
     } else {
-      set(number, terms.low(term, bytes));
+      set(registerIndex, terms.truncate(term, widthBytes));
     }
   }
 
-  private static int number(int register) {
+  private static int requireRegisterIndex(int register) {
     X86FunctionProofFailedException.require(
-        X86RegisterBitmasks.number(register) >= 0 && Register.getSize(register) <= 16,
+        X86RegisterBitmasks.bitIndexOf(register) >= 0 && Register.getSize(register) <= 16,
         "an unknown register");
-    return X86RegisterBitmasks.number(register);
+    return X86RegisterBitmasks.bitIndexOf(register);
   }
 
-  private static boolean isSecondByte(int register) {
+  private static boolean isHighByteRegister(int register) {
     return register >= Register.AH && register <= Register.BH;
   }
 
-  void setFlags(int mnemonic, int bytes, int changed, int left, int right) {
-    undefined &= ~changed;
-    places[EARLIER] =
-        (changed & ALL_FLAGS) == ALL_FLAGS ? terms.zero : get(X86RegisterBitmasks.ALL);
-    places[KIND] =
-        terms.of(new SymbolicExpressionInterner.Symbol(new Setter(mnemonic, bytes, changed)));
-    places[LEFT] = left;
-    places[RIGHT] = right;
+  void setFlags(int mnemonic, int widthBytes, int changedFlags, int left, int right) {
+    undefinedFlags &= ~changedFlags;
+    slots[PREVIOUS_FLAGS_SLOT] =
+        (changedFlags & STATUS_FLAGS_MASK) == STATUS_FLAGS_MASK
+            ? terms.zero
+            : get(X86RegisterBitmasks.FLAGS_INDEX);
+    slots[FLAG_SETTER_SLOT] =
+        terms.intern(
+            new SymbolicExpressionInterner.Symbol(
+                new FlagSetter(mnemonic, widthBytes, changedFlags)));
+    slots[LEFT_OPERAND_SLOT] = left;
+    slots[RIGHT_OPERAND_SLOT] = right;
   }
 
   /// The term of some flags.
-  int flags(int read) {
-    X86FunctionProofFailedException.require((read & undefined) == 0, "it reads an undefined flag");
-    if (!(terms.get(places[KIND]) instanceof SymbolicExpressionInterner.Symbol(Setter setter))
-        || (read & ~setter.changed) != 0) {
-      return get(X86RegisterBitmasks.ALL);
+  int readFlags(int flagMask) {
+    X86FunctionProofFailedException.require(
+        (flagMask & undefinedFlags) == 0, "it reads an undefined flag");
+    if (!(terms.getTerm(slots[FLAG_SETTER_SLOT])
+            instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter))
+        || (flagMask & ~setter.changedFlags) != 0) {
+      return get(X86RegisterBitmasks.FLAGS_INDEX);
     }
-    boolean swaps =
-        X86InstructionClassifier.isCommutative(setter.mnemonic) && places[LEFT] > places[RIGHT];
-    return terms.result(
-        "flags", places[KIND], places[swaps ? RIGHT : LEFT], places[swaps ? LEFT : RIGHT]);
+    boolean shouldSwapOperands =
+        X86InstructionClassifier.isCommutative(setter.mnemonic)
+            && slots[LEFT_OPERAND_SLOT] > slots[RIGHT_OPERAND_SLOT];
+    return terms.internOperation(
+        "flags",
+        slots[FLAG_SETTER_SLOT],
+        slots[shouldSwapOperands ? RIGHT_OPERAND_SLOT : LEFT_OPERAND_SLOT],
+        slots[shouldSwapOperands ? LEFT_OPERAND_SLOT : RIGHT_OPERAND_SLOT]);
   }
 
   /// `cmp a, b` with `jl` is `cmp b, a` with `jg`, and the opposite of `jge`.
-  Condition condition(Instruction instruction) {
-    int code = instruction.getConditionCode();
-    boolean negated = code % 2 == 0; // iced lists each condition before its opposite
-    int plain = negated ? code - 1 : code;
-    if (terms.get(places[KIND]) instanceof SymbolicExpressionInterner.Symbol(Setter setter)
+  Condition evaluateCondition(Instruction instruction) {
+    int conditionCode = instruction.getConditionCode();
+    boolean isNegated = conditionCode % 2 == 0; // iced lists each condition before its opposite
+    int positiveCode = isNegated ? conditionCode - 1 : conditionCode;
+    if (terms.getTerm(slots[FLAG_SETTER_SLOT])
+            instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter)
         && setter.mnemonic == Mnemonic.CMP) {
-      int left = places[LEFT];
-      int right = places[RIGHT];
-      switch (plain) {
+      int left = slots[LEFT_OPERAND_SLOT];
+      int right = slots[RIGHT_OPERAND_SLOT];
+      switch (positiveCode) {
         case ConditionCode.E -> {
           return new Condition(
-              terms.result("equal", places[KIND], Math.min(left, right), Math.max(left, right)),
-              negated);
+              terms.internOperation(
+                  "equal", slots[FLAG_SETTER_SLOT], Math.min(left, right), Math.max(left, right)),
+              isNegated);
         }
         case ConditionCode.L, ConditionCode.B -> {
           return new Condition(
-              terms.result(plain == ConditionCode.L ? "less" : "below", places[KIND], left, right),
-              negated);
+              terms.internOperation(
+                  positiveCode == ConditionCode.L ? "less" : "below",
+                  slots[FLAG_SETTER_SLOT],
+                  left,
+                  right),
+              isNegated);
         }
         case ConditionCode.LE, ConditionCode.BE -> {
           return new Condition(
-              terms.result(plain == ConditionCode.LE ? "less" : "below", places[KIND], right, left),
-              !negated);
+              terms.internOperation(
+                  positiveCode == ConditionCode.LE ? "less" : "below",
+                  slots[FLAG_SETTER_SLOT],
+                  right,
+                  left),
+              !isNegated);
         }
         default -> {}
       }
     }
     return new Condition(
-        terms.result("condition", terms.constant(plain), flags(instruction.getRflagsRead())),
-        negated);
+        terms.internOperation(
+            "condition",
+            terms.internConstant(positiveCode),
+            readFlags(instruction.getRflagsRead())),
+        isNegated);
   }
 }

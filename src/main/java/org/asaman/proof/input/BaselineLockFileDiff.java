@@ -18,74 +18,89 @@ import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
 /// Tells new files from those that an earlier state of the input installed too. A pin without
 /// hashes counts by its version.
 ///
-/// @param known the earlier dependencies for which the same settings still hold
-/// @param lines all that the input listed earlier
-/// @param direct those of them from a repository or a URL for which the same settings still hold
+/// @param baselineDependencies the earlier dependencies for which the same settings still hold
+/// @param baselineLines all that the input listed earlier
+/// @param baselineDirectLines those of them from a repository or a URL for which the same settings
+///   still hold
 public record BaselineLockFileDiff(
-    SettingsLoosenedSinceBaseline since,
-    List<DependencyToVerify> known,
-    List<RequirementLine> lines,
-    List<RequirementLine> direct) {
+    SettingsLoosenedSinceBaseline loosenedSettings,
+    List<DependencyToVerify> baselineDependencies,
+    List<RequirementLine> baselineLines,
+    List<RequirementLine> baselineDirectLines) {
   /// Whether a dependency that no index has is pinned to the same commit or hashes as before.
-  public boolean isUnchanged(RequirementLine now) {
-    boolean pinned =
-        now.target() instanceof RequirementTarget.NonIndexDependency other
-            ? other.source().isPinned()
-            : now.target() instanceof RequirementTarget.Url && !now.hashes().isEmpty();
-    return pinned
-        && direct.stream()
-            .anyMatch(
-                old -> old.target().equals(now.target()) && old.hashes().equals(now.hashes()));
+  public boolean isUnchanged(RequirementLine currentLine) {
+    boolean isPinned =
+        currentLine.target() instanceof RequirementTarget.NonIndexDependency nonIndexTarget
+            ? nonIndexTarget.source().isPinned()
+            : currentLine.target() instanceof RequirementTarget.Url
+                && !currentLine.hashes().isEmpty();
+    return isPinned
+        && baselineDirectLines.stream()
+            .anyMatch(oldLine ->
+                oldLine.target().equals(currentLine.target())
+                    && oldLine.hashes().equals(currentLine.hashes()));
   }
 
   /// The release that an update replaces: the nearest older one, or else the oldest newer one.
-  public Optional<DependencyToVerify> before(Release now) {
-    List<DependencyToVerify> all =
-        lines.stream()
+  public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
+    List<DependencyToVerify> sortedCandidates =
+        baselineLines.stream()
             .flatMap(line -> DependencyToVerify.of(line).stream())
-            .filter(old -> old.release().name().equals(now.name()))
-            .sorted(Comparator.comparing(old -> old.release().version()))
+            .filter(oldDependency -> oldDependency.release().name().equals(currentRelease.name()))
+            .sorted(Comparator.comparing(oldDependency -> oldDependency.release().version()))
             .toList();
-    return all.reversed().stream()
-        .filter(old -> old.release().version().compareTo(now.version()) <= 0)
+    return sortedCandidates.reversed().stream()
+        .filter(oldDependency ->
+            oldDependency.release().version().compareTo(currentRelease.version()) <= 0)
         .findFirst()
-        .or(() -> all.stream().findFirst());
+        .or(() -> sortedCandidates.stream().findFirst());
   }
 
   /// Whether exactly these files were permitted. This needs no index.
-  public boolean isUnchanged(DependencyToVerify now) {
-    return earlier(now)
-        .anyMatch(old ->
-            Set.copyOf(old.hashes()).equals(Set.copyOf(now.hashes()))
-                && files(old, _ -> true).equals(files(now, _ -> true)));
+  public boolean isUnchanged(DependencyToVerify currentDependency) {
+    return findInBaseline(currentDependency)
+        .anyMatch(oldDependency ->
+            Set.copyOf(oldDependency.hashes()).equals(Set.copyOf(currentDependency.hashes()))
+                && filesWithoutUploadTimes(oldDependency, _ -> true)
+                    .equals(filesWithoutUploadTimes(currentDependency, _ -> true)));
   }
 
   /// Whether this wheel of a changed dependency was permitted, with the same name and source.
-  public boolean isUnchanged(DependencyToVerify now, WheelToVerify.Published wheel) {
-    Predicate<String> relevant = name -> name.equals(wheel.filename()) || !name.endsWith(".whl");
-    return earlier(now)
-        .anyMatch(old ->
-            lists(old, wheel.sha256())
-                && lists(now, wheel.sha256())
-                && wheel.source().filter(hash -> lists(old, hash) != lists(now, hash)).isEmpty()
-                && files(old, relevant).equals(files(now, relevant))
+  public boolean isUnchanged(DependencyToVerify currentDependency, WheelToVerify.Published wheel) {
+    Predicate<String> isWheelOrItsSdist =
+        name -> name.equals(wheel.filename()) || !name.endsWith(".whl");
+    return findInBaseline(currentDependency)
+        .anyMatch(oldDependency ->
+            listsHash(oldDependency, wheel.sha256())
+                && listsHash(currentDependency, wheel.sha256())
+                && wheel
+                    .source()
+                    .filter(hash ->
+                        listsHash(oldDependency, hash) != listsHash(currentDependency, hash))
+                    .isEmpty()
+                && filesWithoutUploadTimes(oldDependency, isWheelOrItsSdist)
+                    .equals(filesWithoutUploadTimes(currentDependency, isWheelOrItsSdist))
                 // Without names, a hash that is gone may be that of the earlier source.
-                && (!old.files().isEmpty() || now.hashes().containsAll(old.hashes())));
+                && (!oldDependency.files().isEmpty()
+                    || currentDependency.hashes().containsAll(oldDependency.hashes())));
   }
 
-  private Stream<DependencyToVerify> earlier(DependencyToVerify now) {
-    return known.stream()
-        .filter(old -> old.release().equals(now.release()) && old.index().equals(now.index()));
+  private Stream<DependencyToVerify> findInBaseline(DependencyToVerify currentDependency) {
+    return baselineDependencies.stream()
+        .filter(oldDependency ->
+            oldDependency.release().equals(currentDependency.release())
+                && oldDependency.index().equals(currentDependency.index()));
   }
 
-  private static boolean lists(DependencyToVerify dependency, String sha256) {
+  private static boolean listsHash(DependencyToVerify dependency, String sha256) {
     return dependency.hashes().contains(Hash.sha256(sha256));
   }
 
   /// Without upload times, which a newer tool adds to the same lock.
-  private static Set<LockedFile> files(DependencyToVerify dependency, Predicate<String> names) {
+  private static Set<LockedFile> filesWithoutUploadTimes(
+      DependencyToVerify dependency, Predicate<String> nameFilter) {
     return dependency.files().stream()
-        .filter(file -> names.test(file.name()))
+        .filter(file -> nameFilter.test(file.name()))
         .map(file -> new LockedFile(file.name(), file.hash()))
         .collect(Collectors.toSet());
   }

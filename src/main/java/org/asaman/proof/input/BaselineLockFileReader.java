@@ -51,21 +51,21 @@ public final class BaselineLockFileReader {
   private final BaselineRevision baseline;
   private final PythonInterpreter python;
   private final GroupAndExtraSelection selection;
-  private final Set<Release> behindMarkers;
+  private final Set<Release> otherPlatformReleases;
   private final ProgressListener listener;
-  private final Set<LoosenedVerificationSetting> loosened = new LinkedHashSet<>();
-  private final List<RequirementLine> lines = new ArrayList<>();
-  private final List<RequirementLine> direct = new ArrayList<>();
+  private final Set<LoosenedVerificationSetting> loosenedSettings = new LinkedHashSet<>();
+  private final List<RequirementLine> baselineLines = new ArrayList<>();
+  private final List<RequirementLine> baselineDirectLines = new ArrayList<>();
 
   /// @param selection of the command line, without what today's settings add
-  /// @param behindMarkers the releases of this run that only other platforms install
+  /// @param otherPlatformReleases the releases of this run that only other platforms install
   public BaselineLockFileReader(
       BaselineRevision baseline,
       PythonInterpreter python,
       GroupAndExtraSelection selection,
-      Set<Release> behindMarkers,
+      Set<Release> otherPlatformReleases,
       ProgressListener listener) {
-    this.behindMarkers = behindMarkers;
+    this.otherPlatformReleases = otherPlatformReleases;
     this.baseline = baseline;
     this.python = python;
     this.selection = selection;
@@ -74,30 +74,32 @@ public final class BaselineLockFileReader {
 
   public BaselineLockFileDiff compare(
       List<InterpreterFilteredRequirements> inputs, DiskCacheStore store) {
-    List<DependencyToVerify> known = new ArrayList<>();
-    Set<Release> renewed = new HashSet<>();
-    Map<Path, Set<List<?>>> byProject = new HashMap<>();
-    ProgressListener withoutRepeats = WheelBuildService.deduplicateMessages(listener);
+    List<DependencyToVerify> baselineDependencies = new ArrayList<>();
+    Set<Release> releasesToRecheck = new HashSet<>();
+    Map<Path, Set<List<?>>> baselineKeysByProject = new HashMap<>();
+    ProgressListener deduplicatingListener = WheelBuildService.deduplicateMessages(listener);
     for (InterpreterFilteredRequirements input : inputs) {
       try (ScratchFolder scratch = store.createScratchFolder("since")) {
-        Path absolute = input.path().toAbsolutePath();
-        Path today =
-            absolute
+        Path absolutePath = input.path().toAbsolutePath();
+        Path currentFile =
+            absolutePath
                 .resolveSibling("")
                 .toRealPath()
-                .resolve(String.valueOf(absolute.getFileName()));
-        BaselineRevision.Earlier earlier =
-            baseline.of(today, scratch.path().toRealPath(), withoutRepeats);
-        List<DependencyToVerify> own =
-            earlier.revision().isPresent()
-                ? ofRevision(input, today, earlier)
-                : ofFile(input, earlier.file());
-        known.addAll(own);
-        byProject
-            .computeIfAbsent(project(input), _ -> new HashSet<>())
-            .addAll(own.stream().map(DependencyToVerify::permitted).toList());
-        if (own.isEmpty()) {
-          onAllPlatforms(input).forEach(one -> renewed.add(one.release()));
+                .resolve(String.valueOf(absolutePath.getFileName()));
+        BaselineRevision.FileSnapshot snapshot =
+            baseline.extractAtMergeBase(
+                currentFile, scratch.path().toRealPath(), deduplicatingListener);
+        List<DependencyToVerify> inputBaseline =
+            snapshot.revision().isPresent()
+                ? readBaselineFromRevision(input, currentFile, snapshot)
+                : readBaselineFromFile(input, snapshot.file());
+        baselineDependencies.addAll(inputBaseline);
+        baselineKeysByProject
+            .computeIfAbsent(projectKey(input), _ -> new HashSet<>())
+            .addAll(inputBaseline.stream().map(DependencyToVerify::allowedFilesKey).toList());
+        if (inputBaseline.isEmpty()) {
+          dependenciesOnAllPlatforms(input)
+              .forEach(dependency -> releasesToRecheck.add(dependency.release()));
         }
       } catch (IOException e) {
         throw AsamanException.unreadable(baseline.reference(), e);
@@ -105,143 +107,160 @@ public final class BaselineLockFileReader {
     }
     // Another project may have accepted what is new in this one.
     for (InterpreterFilteredRequirements input : inputs) {
-      onAllPlatforms(input)
-          .filter(one ->
-              byProject.size() > 1
-                  && !byProject.getOrDefault(project(input), Set.of()).contains(one.permitted()))
-          .forEach(one -> renewed.add(one.release()));
+      dependenciesOnAllPlatforms(input)
+          .filter(dependency ->
+              baselineKeysByProject.size() > 1
+                  && !baselineKeysByProject
+                      .getOrDefault(projectKey(input), Set.of())
+                      .contains(dependency.allowedFilesKey()))
+          .forEach(dependency -> releasesToRecheck.add(dependency.release()));
     }
-    known.removeIf(one -> renewed.contains(one.release()));
+    baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new BaselineLockFileDiff(
-        new SettingsLoosenedSinceBaseline(baseline.reference(), List.copyOf(loosened)),
-        known,
-        lines,
-        direct);
+        new SettingsLoosenedSinceBaseline(baseline.reference(), List.copyOf(loosenedSettings)),
+        baselineDependencies,
+        baselineLines,
+        baselineDirectLines);
   }
 
-  private static Path project(InterpreterFilteredRequirements input) {
+  private static Path projectKey(InterpreterFilteredRequirements input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
 
-  private Stream<DependencyToVerify> onAllPlatforms(InterpreterFilteredRequirements input) {
-    List<RequirementLine> others =
-        behindMarkers.isEmpty()
+  private Stream<DependencyToVerify> dependenciesOnAllPlatforms(
+      InterpreterFilteredRequirements input) {
+    List<RequirementLine> otherPlatformLines =
+        otherPlatformReleases.isEmpty()
             ? List.of()
-            : OtherPlatformRequirementFinder.lines(
+            : OtherPlatformRequirementFinder.findRequirements(
                 input, selection.withAllGroups().withAllExtras());
     return Stream.concat(
-        dependencies(input), others.stream().flatMap(line -> DependencyToVerify.of(line).stream()));
+        listDependencies(input),
+        otherPlatformLines.stream().flatMap(line -> DependencyToVerify.of(line).stream()));
   }
 
-  private List<DependencyToVerify> ofFile(InterpreterFilteredRequirements input, Path older)
-      throws IOException {
+  private List<DependencyToVerify> readBaselineFromFile(
+      InterpreterFilteredRequirements input, Path baselineFile) throws IOException {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
-    InterpreterFilteredRequirements old =
-        read(
-            older,
+    InterpreterFilteredRequirements baselineInput =
+        readRequirements(
+            baselineFile,
             UnixFileOwnership.readConfigBeside(
                     ProjectDependencyFiles.settingsLookupPath(input.path()))
                 .verify());
-    for (Path file : old.file().files()) {
-      for (Path current : input.file().files()) {
-        if (Files.exists(current) && Files.isSameFile(file, current)) {
-          return allNew(input, baseline + " includes today's " + current);
+    for (Path file : baselineInput.file().files()) {
+      for (Path currentFile : input.file().files()) {
+        if (Files.exists(currentFile) && Files.isSameFile(file, currentFile)) {
+          return treatAllAsNew(input, baseline + " includes today's " + currentFile);
         }
       }
     }
-    direct.addAll(old.lines());
-    return compareIndexes(input, indexOptions(old).toList(), indexOptions(input).toList())
-        ? withWheels(old).toList()
-        : allNew(input, "the indexes changed");
+    baselineDirectLines.addAll(baselineInput.lines());
+    return checkIndexesUnchanged(
+            input, listIndexOptions(baselineInput).toList(), listIndexOptions(input).toList())
+        ? dependenciesAllowingWheels(baselineInput).toList()
+        : treatAllAsNew(input, "the indexes changed");
   }
 
-  private List<DependencyToVerify> ofRevision(
-      InterpreterFilteredRequirements input, Path today, BaselineRevision.Earlier earlier)
+  private List<DependencyToVerify> readBaselineFromRevision(
+      InterpreterFilteredRequirements input,
+      Path currentFile,
+      BaselineRevision.FileSnapshot snapshot)
       throws IOException {
-    ProjectConfig now =
-        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
-    ProjectConfig before;
+    ProjectConfig currentConfig =
+        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(currentFile));
+    ProjectConfig baselineConfig;
     try {
-      before = earlier.settings();
+      baselineConfig = snapshot.readSettings();
     } catch (AsamanException e) {
-      var _ = compareSettings(ProjectConfig.NONE, now, earlier);
-      return unreadable(input, earlier, e);
+      var _ = compareSettings(ProjectConfig.NONE, currentConfig, snapshot);
+      return warnBaselineUnreadable(input, snapshot, e);
     }
-    ProjectSettingsComparer settings = compareSettings(before, now, earlier);
+    ProjectSettingsComparer comparer = compareSettings(baselineConfig, currentConfig, snapshot);
     try {
-      List<String> indexes = indexes(today, indexOptions(input)).toList();
-      if (!Files.isRegularFile(earlier.file())) {
-        var _ = compareIndexes(input, List.of(), indexes);
-        return allNew(input, baseline + " does not have it");
+      List<String> currentIndexes = listIndexes(currentFile, listIndexOptions(input)).toList();
+      if (!Files.isRegularFile(snapshot.file())) {
+        var _ = checkIndexesUnchanged(input, List.of(), currentIndexes);
+        return treatAllAsNew(input, baseline + " does not have it");
       }
-      earlier.completeIncludes(
+      snapshot.extractIncludedFiles(
           new DependencyFileReader(baseline.environment(), python::markers, selection));
-      InterpreterFilteredRequirements old = read(earlier.file(), before.verify());
-      if (!compareIndexes(
+      InterpreterFilteredRequirements baselineInput =
+          readRequirements(snapshot.file(), baselineConfig.verify());
+      if (!checkIndexesUnchanged(
           input,
-          indexes(earlier.file(), indexOptions(old)).map(earlier::relocate).toList(),
-          indexes)) {
-        return allNew(input, "the indexes changed");
+          listIndexes(snapshot.file(), listIndexOptions(baselineInput))
+              .map(snapshot::toWorkingTreePaths)
+              .toList(),
+          currentIndexes)) {
+        return treatAllAsNew(input, "the indexes changed");
       }
-      if (old.file().files().stream()
-          .anyMatch(file -> !file.normalize().startsWith(earlier.root()))) {
-        return allNew(input, "it included a file outside the revision");
+      if (baselineInput.file().files().stream()
+          .anyMatch(file -> !file.normalize().startsWith(snapshot.root()))) {
+        return treatAllAsNew(input, "it included a file outside the revision");
       }
-      if (!pythons(earlier.file(), earlier.root())
-          .equals(pythons(today, earlier.revision().orElseThrow().git().folder()))) {
-        return allNew(input, "the project's Python changed");
+      if (!readPythonConstraints(snapshot.file(), snapshot.root())
+          .equals(
+              readPythonConstraints(
+                  currentFile, snapshot.revision().orElseThrow().git().folder()))) {
+        return treatAllAsNew(input, "the project's Python changed");
       }
-      old.lines().stream()
-          .filter(line -> line.target().name().filter(settings::losesException).isEmpty())
-          .forEach(direct::add);
-      return settings.affectsAll()
-          ? allNew(input, "the settings changed")
-          : withWheels(old).filter(one -> !settings.affects(one.release())).toList();
+      baselineInput.lines().stream()
+          .filter(line -> line.target().name().filter(comparer::hasLostExemption).isEmpty())
+          .forEach(baselineDirectLines::add);
+      return comparer.affectsAllPackages()
+          ? treatAllAsNew(input, "the settings changed")
+          : dependenciesAllowingWheels(baselineInput)
+              .filter(dependency -> !comparer.affects(dependency.release()))
+              .toList();
     } catch (AsamanException e) {
-      return unreadable(input, earlier, e);
+      return warnBaselineUnreadable(input, snapshot, e);
     }
   }
 
   private ProjectSettingsComparer compareSettings(
-      ProjectConfig before, ProjectConfig now, BaselineRevision.Earlier earlier) {
+      ProjectConfig baselineConfig,
+      ProjectConfig currentConfig,
+      BaselineRevision.FileSnapshot snapshot) {
     Path file =
         Path.of(
-            now.file().isEmpty()
-                ? earlier.relocate(
-                    before.file().isEmpty()
-                        ? AcceptedFindingsFile.pathFor(earlier.file()).toString()
-                        : before.file())
-                : now.file());
-    ProjectSettingsComparer settings =
+            currentConfig.file().isEmpty()
+                ? snapshot.toWorkingTreePaths(
+                    baselineConfig.file().isEmpty()
+                        ? AcceptedFindingsFile.pathFor(snapshot.file()).toString()
+                        : baselineConfig.file())
+                : currentConfig.file());
+    ProjectSettingsComparer comparer =
         new ProjectSettingsComparer(
-            before,
-            now,
+            baselineConfig,
+            currentConfig,
             PortablePath.relativize(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
-            earlier::relocate);
-    loosened.addAll(settings.loosened());
-    return settings;
+            snapshot::toWorkingTreePaths);
+    loosenedSettings.addAll(comparer.loosenedSettings());
+    return comparer;
   }
 
-  private InterpreterFilteredRequirements read(Path file, VerificationConfig settings) {
-    GroupAndExtraSelection chosen =
+  private InterpreterFilteredRequirements readRequirements(Path file, VerificationConfig settings) {
+    GroupAndExtraSelection effectiveSelection =
         selection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
     InterpreterFilteredRequirements input =
-        new ParsedProjectFileCache(baseline.environment(), chosen)
+        new ParsedProjectFileCache(baseline.environment(), effectiveSelection)
             .selectAllowingUnhashed(file, python.markers());
-    lines.addAll(input.lines());
-    return !behindMarkers.isEmpty()
+    baselineLines.addAll(input.lines());
+    return !otherPlatformReleases.isEmpty()
         ? new InterpreterFilteredRequirements(
             input.path(),
             input.file(),
             Stream.concat(
                     input.lines().stream(),
-                    OtherPlatformRequirementFinder.lines(input, chosen).stream()
-                        .filter(this::staysElsewhere))
+                    OtherPlatformRequirementFinder.findRequirements(input, effectiveSelection)
+                        .stream()
+                        .filter(this::isStillForOtherPlatform))
                 .toList(),
             input.config(),
             input.omissions(),
@@ -250,46 +269,51 @@ public final class BaselineLockFileReader {
   }
 
   /// A package that moves from other platforms to this one is new: only now can it be rebuilt.
-  private boolean staysElsewhere(RequirementLine old) {
-    return DependencyToVerify.of(old)
-        .filter(one -> behindMarkers.contains(one.release()))
+  private boolean isStillForOtherPlatform(RequirementLine baselineLine) {
+    return DependencyToVerify.of(baselineLine)
+        .filter(dependency -> otherPlatformReleases.contains(dependency.release()))
         .isPresent();
   }
 
-  private static Stream<DependencyToVerify> dependencies(InterpreterFilteredRequirements input) {
+  private static Stream<DependencyToVerify> listDependencies(
+      InterpreterFilteredRequirements input) {
     return input.lines().stream().flatMap(line -> DependencyToVerify.of(line).stream());
   }
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
-  private static Stream<DependencyToVerify> withWheels(InterpreterFilteredRequirements input) {
+  private static Stream<DependencyToVerify> dependenciesAllowingWheels(
+      InterpreterFilteredRequirements input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
-    return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
+    return listDependencies(input)
+        .filter(dependency -> !noBinary.test(dependency.release().name()));
   }
 
   /// Notes a change, and returns whether they are the same.
-  private boolean compareIndexes(
-      InterpreterFilteredRequirements input, List<String> before, List<String> after) {
-    if (!before.equals(after)) {
-      loosened.add(
+  private boolean checkIndexesUnchanged(
+      InterpreterFilteredRequirements input,
+      List<String> baselineIndexes,
+      List<String> currentIndexes) {
+    if (!baselineIndexes.equals(currentIndexes)) {
+      loosenedSettings.add(
           new LoosenedVerificationSetting(
               LoosenedVerificationSetting.Kind.INDEX,
               input.path().toString(),
               "",
-              shown(before),
-              shown(after)));
+              formatIndexes(baselineIndexes),
+              formatIndexes(currentIndexes)));
     }
-    return before.equals(after);
+    return baselineIndexes.equals(currentIndexes);
   }
 
-  private static String shown(List<String> indexes) {
+  private static String formatIndexes(List<String> indexes) {
     return indexes.isEmpty()
         ? "the default"
         : indexes.stream()
-            .map(ProjectSettingsComparer::withoutLogin)
+            .map(ProjectSettingsComparer::stripCredentials)
             .collect(Collectors.joining(", "));
   }
 
-  private Stream<String> indexes(Path file, Stream<String> options) {
+  private Stream<String> listIndexes(Path file, Stream<String> options) {
     // A comparison need not recognize the public index, so a place that is no index stands for it.
     return Stream.concat(
         options,
@@ -303,8 +327,8 @@ public final class BaselineLockFileReader {
                     .stream()));
   }
 
-  private static Stream<String> indexOptions(InterpreterFilteredRequirements input) {
-    Set<PipOption> places =
+  private static Stream<String> listIndexOptions(InterpreterFilteredRequirements input) {
+    Set<PipOption> indexOptions =
         Set.of(
             PipOption.INDEX_URL,
             PipOption.EXTRA_INDEX_URL,
@@ -312,43 +336,47 @@ public final class BaselineLockFileReader {
             PipOption.FIND_LINKS,
             PipOption.TRUSTED_HOST);
     return input.file().optionLines().stream()
-        .filter(line -> line.options().stream().anyMatch(use -> places.contains(use.option())))
+        .filter(line ->
+            line.options().stream()
+                .anyMatch(optionUse -> indexOptions.contains(optionUse.option())))
         .map(PipOptionLine::rawText);
   }
 
   /// What a project says about its Python. Another Python installs other wheels of the same lock.
-  private static List<String> pythons(Path file, Path top) throws IOException {
-    List<String> stated = new ArrayList<>();
+  private static List<String> readPythonConstraints(Path file, Path repositoryRoot)
+      throws IOException {
+    List<String> constraints = new ArrayList<>();
     DependencyFileReader.requiresPython(file)
-        .ifPresent(versions -> stated.add(versions.toString()));
-    DependencyFileReader.preferredPython(file).ifPresent(stated::add);
-    for (Path folder = file.getParent();
-        folder != null && folder.startsWith(top);
-        folder = folder.getParent()) {
-      Path pin = folder.resolve(".python-version");
-      if (Files.isRegularFile(pin)) {
-        try (InputStream content = Files.newInputStream(pin)) {
-          stated.add(new String(content.readNBytes(1 << 16), UTF_8).strip());
+        .ifPresent(versions -> constraints.add(versions.toString()));
+    DependencyFileReader.preferredPython(file).ifPresent(constraints::add);
+    for (Path directory = file.getParent();
+        directory != null && directory.startsWith(repositoryRoot);
+        directory = directory.getParent()) {
+      Path versionFile = directory.resolve(".python-version");
+      if (Files.isRegularFile(versionFile)) {
+        try (InputStream content = Files.newInputStream(versionFile)) {
+          constraints.add(new String(content.readNBytes(1 << 16), UTF_8).strip());
         }
       }
     }
-    return stated;
+    return constraints;
   }
 
-  private List<DependencyToVerify> unreadable(
+  private List<DependencyToVerify> warnBaselineUnreadable(
       InterpreterFilteredRequirements input,
-      BaselineRevision.Earlier earlier,
+      BaselineRevision.FileSnapshot snapshot,
       AsamanException cause) {
-    return allNew(
+    return treatAllAsNew(
         input,
         baseline
             + " cannot be compared ("
-            + earlier.relocate(ProblemFormatter.oneLine(cause.problem()))
+            + snapshot.toWorkingTreePaths(ProblemFormatter.oneLine(cause.problem()))
             + ")");
   }
 
-  private List<DependencyToVerify> allNew(InterpreterFilteredRequirements input, String why) {
-    listener.warn("all of " + input.path() + " counts as new: " + why);
+  private List<DependencyToVerify> treatAllAsNew(
+      InterpreterFilteredRequirements input, String reason) {
+    listener.warn("all of " + input.path() + " counts as new: " + reason);
     return List.of();
   }
 }

@@ -35,7 +35,7 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param reference a git revision or an older file
 public record BaselineRevision(String reference, Map<String, String> environment) {
-  private static final List<String> SETTINGS =
+  private static final List<String> SETTINGS_FILE_NAMES =
       Stream.of(
               List.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
               PackageManager.lockAdapters()
@@ -44,48 +44,51 @@ public record BaselineRevision(String reference, Map<String, String> environment
               List.of(".python-version"))
           .flatMap(List::stream)
           .toList();
-  private static final long MOST_SETTINGS_BYTES = 4L << 20;
+  private static final long MAX_SETTINGS_BYTES = 4L << 20;
 
   /// An input file as it was.
   ///
   /// @param file it need not exist
   /// @param root holds the copies of the revision's files
-  public record Earlier(Path file, Path root, Optional<LocalGitRevision> revision) {
+  public record FileSnapshot(Path file, Path root, Optional<LocalGitRevision> revision) {
     /// Replaces the paths of copies with those of today's files.
-    String relocate(String text) {
+    String toWorkingTreePaths(String text) {
       return revision
-          .map(one -> one.git().folder())
-          .map(top ->
-              text.replace(root.toUri().toString(), top.toUri().toString())
-                  .replace(root.toString(), top.toString()))
+          .map(gitRevision -> gitRevision.git().folder())
+          .map(repositoryRoot ->
+              text.replace(root.toUri().toString(), repositoryRoot.toUri().toString())
+                  .replace(root.toString(), repositoryRoot.toString()))
           .orElse(text);
     }
 
     /// Copies the files that a requirements file includes, level by level.
-    public void completeIncludes(DependencyFileReader reader) {
+    public void extractIncludedFiles(DependencyFileReader reader) {
       if (revision.isPresent() && !DependencyFileReader.isLock(file)) {
-        Set<Path> asked = new HashSet<>(Set.of(file));
-        List<Path> open;
+        Set<Path> seenFiles = new HashSet<>(Set.of(file));
+        List<Path> pendingFiles;
         do {
-          open = reader.read(file, new ArrayList<>()).files().stream().filter(asked::add).toList();
-          revision.get().extractFiles(open, root);
-        } while (!open.isEmpty());
+          pendingFiles =
+              reader.read(file, new ArrayList<>()).files().stream().filter(seenFiles::add).toList();
+          revision.get().extractFiles(pendingFiles, root);
+        } while (!pendingFiles.isEmpty());
       }
     }
 
     /// The settings of the revision, with the patches that they name.
-    ProjectConfig settings() {
-      return settings(ProjectDependencyFiles.settingsLookupPath(file));
+    ProjectConfig readSettings() {
+      return readSettingsBeside(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
     /// The same for those beside a path of the copy.
-    public ProjectConfig settings(Path beside) {
+    public ProjectConfig readSettingsBeside(Path siblingPath) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
-        Path path = beside.resolveSibling(name);
+        Path path = siblingPath.resolveSibling(name);
         if (Files.isRegularFile(path)) {
-          TomlTableReader all = TomlTableReader.readSettings(path, MOST_SETTINGS_BYTES);
+          TomlTableReader document = TomlTableReader.readSettings(path, MAX_SETTINGS_BYTES);
           TomlTableReader packages =
-              (name.equals("asaman.toml") ? all : all.tableOrEmpty("tool").tableOrEmpty("asaman"))
+              (name.equals("asaman.toml")
+                      ? document
+                      : document.tableOrEmpty("tool").tableOrEmpty("asaman"))
                   .tableOrEmpty("packages");
           revision
               .orElseThrow()
@@ -100,7 +103,7 @@ public record BaselineRevision(String reference, Map<String, String> environment
                   root);
         }
       }
-      return UnixFileOwnership.readVerifyConfig(beside);
+      return UnixFileOwnership.readVerifyConfig(siblingPath);
     }
   }
 
@@ -108,29 +111,34 @@ public record BaselineRevision(String reference, Map<String, String> environment
   ///
   /// @param input its folder is a real path
   /// @param scratch an empty folder
-  public Earlier of(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(
+  public FileSnapshot extractAtMergeBase(Path input, Path scratch, ProgressListener listener)
+      throws IOException {
+    return extractSnapshot(
         input,
         scratch,
         listener,
-        folder -> LocalGitRevision.findMergeBase(folder, reference, environment));
+        directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
   /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
-  public Earlier atTip(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(
+  public FileSnapshot extractAtRevision(Path input, Path scratch, ProgressListener listener)
+      throws IOException {
+    return extractSnapshot(
         input,
         scratch,
         listener,
-        folder -> LocalGitRevision.resolve(folder, reference, environment));
+        directory -> LocalGitRevision.resolve(directory, reference, environment));
   }
 
-  private Earlier of(
-      Path input, Path scratch, ProgressListener listener, Function<Path, LocalGitRevision> finder)
+  private FileSnapshot extractSnapshot(
+      Path input,
+      Path scratch,
+      ProgressListener listener,
+      Function<Path, LocalGitRevision> revisionFinder)
       throws IOException {
     LocalGitRevision revision;
     try {
-      revision = finder.apply(input.resolveSibling(""));
+      revision = revisionFinder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
       if (isFile()) {
         throwUsageIf(
@@ -139,7 +147,7 @@ public record BaselineRevision(String reference, Map<String, String> environment
                 + reference
                 + " is ambiguous: it is a file, but may mean a revision that this clone lacks",
             Hint.of("fetch the revision and delete the file, or name the file as ./" + reference));
-        return ofFile(Path.of(reference), input, scratch);
+        return snapshotFromFile(Path.of(reference), input, scratch);
       }
       throw new AsamanException(
           new Problem.Usage(
@@ -147,7 +155,7 @@ public record BaselineRevision(String reference, Map<String, String> environment
                   + ProblemFormatter.oneLine(e.problem())),
           e);
     }
-    requireOneMeaning(revision.git());
+    requireUnambiguousReference(revision.git());
     listener.note("comparing with commit " + revision.commit() + " (--since " + reference + ")");
     // The search for uv's settings must end here, even if the cache lies in the project.
     Files.createFile(scratch.resolve("pyproject.toml"));
@@ -155,16 +163,16 @@ public record BaselineRevision(String reference, Map<String, String> environment
     Path file =
         root.resolve(revision.findPathBeforeRename(revision.git().folder().relativize(input)));
     List<Path> files = new ArrayList<>(List.of(file));
-    for (Path folder = file.getParent();
-        folder != null && folder.startsWith(root);
-        folder = folder.getParent()) {
-      SETTINGS.stream().map(folder::resolve).forEach(files::add);
+    for (Path directory = file.getParent();
+        directory != null && directory.startsWith(root);
+        directory = directory.getParent()) {
+      SETTINGS_FILE_NAMES.stream().map(directory::resolve).forEach(files::add);
     }
     InlineScriptMetadata.readForLock(input)
         .flatMap(_ -> InlineScriptMetadata.scriptPath(file))
         .ifPresent(files::add);
     revision.extractFiles(files, root);
-    return new Earlier(file, root, Optional.of(revision));
+    return new FileSnapshot(file, root, Optional.of(revision));
   }
 
   private boolean isFile() {
@@ -183,12 +191,13 @@ public record BaselineRevision(String reference, Map<String, String> environment
             || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
-  private void requireOneMeaning(GitRunner git) {
-    for (AmbiguousGitRevisionCheck name : AmbiguousGitRevisionCheck.forRevision(reference)) {
-      List<String> meanings = name.findConflicts(git);
+  private void requireUnambiguousReference(GitRunner git) {
+    for (AmbiguousGitRevisionCheck ambiguityCheck :
+        AmbiguousGitRevisionCheck.forRevision(reference)) {
+      List<String> conflicts = ambiguityCheck.findConflicts(git);
       throwUsageIf(
-          !meanings.isEmpty(),
-          "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", meanings),
+          !conflicts.isEmpty(),
+          "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", conflicts),
           Hint.of(
               "delete the tag or branch that you do not mean, or give a full ref name or commit hash"));
     }
@@ -199,17 +208,20 @@ public record BaselineRevision(String reference, Map<String, String> environment
   }
 
   /// A copy such as `uv.lock.old` has the format of today's file.
-  private Earlier ofFile(Path older, Path input, Path scratch) throws IOException {
+  private FileSnapshot snapshotFromFile(Path baselineFile, Path input, Path scratch)
+      throws IOException {
     throwUsageIf(
-        Files.exists(input) && Files.isSameFile(older, input),
+        Files.exists(input) && Files.isSameFile(baselineFile, input),
         "--since " + reference + " is the file to verify",
         Hint.of("name an older copy or a git revision"));
-    boolean renamed =
+    boolean needsLockFileName =
         DependencyFileReader.isLock(input)
-            && !DependencyFileReader.isLock(older)
+            && !DependencyFileReader.isLock(baselineFile)
             && !reference.endsWith(".txt");
-    return new Earlier(
-        renamed ? Files.copy(older, scratch.resolve(String.valueOf(input.getFileName()))) : older,
+    return new FileSnapshot(
+        needsLockFileName
+            ? Files.copy(baselineFile, scratch.resolve(String.valueOf(input.getFileName())))
+            : baselineFile,
         scratch,
         Optional.empty());
   }

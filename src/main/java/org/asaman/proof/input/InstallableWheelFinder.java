@@ -38,46 +38,47 @@ import org.asaman.proof.model.VerificationCoverage;
 public record InstallableWheelFinder(
     DiskCacheStore store,
     PackageIndexClient index,
-    InstallableWheelNameMatcher names,
-    PublishedDistributionFetcher.Kind kind,
-    boolean allPlatforms) {
+    InstallableWheelNameMatcher nameMatcher,
+    PublishedDistributionFetcher.WheelFilter wheelFilter,
+    boolean includesAllPlatforms) {
   public InstallableWheelFinder(
       DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter python,
-      PublishedDistributionFetcher.Kind kind) {
-    this(store, index, python, kind, false);
+      PublishedDistributionFetcher.WheelFilter wheelFilter) {
+    this(store, index, python, wheelFilter, false);
   }
 
-  /// @param allPlatforms whether installers on other systems and for other Pythons count too
+  /// @param includesAllPlatforms whether installers on other systems and for other Pythons count
+  ///   too
   public InstallableWheelFinder(
       DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter python,
-      PublishedDistributionFetcher.Kind kind,
-      boolean allPlatforms) {
-    this(store, index, new InstallableWheelNameMatcher(python), kind, allPlatforms);
+      PublishedDistributionFetcher.WheelFilter wheelFilter,
+      boolean includesAllPlatforms) {
+    this(store, index, new InstallableWheelNameMatcher(python), wheelFilter, includesAllPlatforms);
   }
 
   /// The wheels of one dependency. If there are none and none is missing, an installer builds its
   /// source distribution.
   ///
   /// @param yanked the index's reason, by the name of the wheel
-  public record Selected(
+  public record WheelSelection(
       List<WheelToVerify.Published> wheels,
-      List<VerificationCoverage.LeftOut> leftOut,
+      List<VerificationCoverage.SkippedItem> leftOut,
       List<UnavailableDistributionFile> missing,
       Map<String, String> yanked) {
     /// The same for an installer that takes no wheel of it.
-    public Selected withoutWheels() {
-      return new Selected(
+    public WheelSelection withoutWheels() {
+      return new WheelSelection(
           List.of(),
           Stream.concat(
                   leftOut.stream(),
                   wheels.stream()
                       .map(wheel ->
-                          new VerificationCoverage.LeftOut(
-                              VerificationCoverage.Reason.NO_BINARY, wheel.filename())))
+                          new VerificationCoverage.SkippedItem(
+                              VerificationCoverage.SkipReason.NO_BINARY, wheel.filename())))
               .toList(),
           missing,
           Map.of());
@@ -85,61 +86,71 @@ public record InstallableWheelFinder(
   }
 
   /// Fails if the index contradicts the input, or lacks a release that no lock describes.
-  public Selected select(DependencyToVerify dependency) {
+  public WheelSelection select(DependencyToVerify dependency) {
     Release release = dependency.release();
     index.requireNotQuarantined(release.name());
-    Optional<LockedPackageIndex> elsewhere =
-        dependency.index().filter(named -> !isConfigured(release.name(), named));
-    List<DistributionFile> all = index.listFilesFromAllIndexes(release.name());
-    boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
+    Optional<LockedPackageIndex> unconfiguredIndex =
+        dependency.index().filter(lockedIndex -> !isConfigured(release.name(), lockedIndex));
+    List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
+    boolean isDescribedByLock = !dependency.files().isEmpty() || unconfiguredIndex.isPresent();
     List<DistributionFile> files =
-        all.isEmpty() && described ? List.of() : withHashes(ofRelease(release, all), dependency);
-    LockHashesAgainstIndexCheck binding =
-        LockHashesAgainstIndexCheck.of(dependency, files, names, elsewhere, allPlatforms);
-    boolean complete = binding.missing().isEmpty();
-    List<DistributionFile> permitted =
-        permitted(
+        projectFiles.isEmpty() && isDescribedByLock
+            ? List.of()
+            : fillInHashes(filterByRelease(release, projectFiles), dependency);
+    LockHashesAgainstIndexCheck hashCheck =
+        LockHashesAgainstIndexCheck.check(
+            dependency, files, nameMatcher, unconfiguredIndex, includesAllPlatforms);
+    boolean hasAllLockedFiles = hashCheck.unavailableFiles().isEmpty();
+    List<DistributionFile> permittedWheels =
+        filterByLockedHashes(
             files.stream()
                 .filter(DistributionFile::isWheel)
-                .filter(file -> complete || file.hasAnyHash(dependency.hashes()))
+                .filter(file -> hasAllLockedFiles || file.hasAnyHash(dependency.hashes()))
                 .toList(),
             dependency);
-    List<DistributionFile> taken = chosen(permitted);
-    List<DistributionFile> chosen =
-        taken.stream()
+    List<DistributionFile> candidateWheels = filterByKindAndPlatform(permittedWheels);
+    List<DistributionFile> validWheels =
+        candidateWheels.stream()
             .filter(wheel -> UnavailableDistributionFile.isValidName(wheel.filename()))
             .toList();
-    if (complete && taken.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
+    if (hasAllLockedFiles
+        && candidateWheels.isEmpty()
+        && files.stream().allMatch(DistributionFile::isWheel)) {
       List<SdistCandidate> _ =
           new SdistFinder(index).findPinned(release.name(), release.version(), List.of());
     }
-    return new Selected(
-        chosen.stream().map(wheel -> published(wheel, files, dependency)).distinct().toList(),
-        Stream.concat(
-                permitted.stream()
-                    .filter(wheel -> !taken.contains(wheel))
-                    .map(wheel ->
-                        new VerificationCoverage.LeftOut(
-                            names.isVariant(wheel.filename())
-                                ? VerificationCoverage.Reason.VARIANT
-                                : allPlatforms || names.isInstallable(wheel)
-                                    ? VerificationCoverage.Reason.KIND
-                                    : VerificationCoverage.Reason.PLATFORM,
-                            wheel.filename())),
-                Stream.concat(binding.leftOut(release), otherSources(chosen, files, dependency)))
+    return new WheelSelection(
+        validWheels.stream()
+            .map(wheel -> toPublishedWheel(wheel, files, dependency))
             .distinct()
             .toList(),
         Stream.concat(
-                binding.missing().stream(),
-                taken.stream()
-                    .filter(wheel -> !chosen.contains(wheel))
+                permittedWheels.stream()
+                    .filter(wheel -> !candidateWheels.contains(wheel))
+                    .map(wheel ->
+                        new VerificationCoverage.SkippedItem(
+                            nameMatcher.isVariant(wheel.filename())
+                                ? VerificationCoverage.SkipReason.VARIANT
+                                : includesAllPlatforms || nameMatcher.isInstallable(wheel)
+                                    ? VerificationCoverage.SkipReason.KIND
+                                    : VerificationCoverage.SkipReason.PLATFORM,
+                            wheel.filename())),
+                Stream.concat(
+                    hashCheck.listSkippedFiles(release),
+                    findUncomparedSdists(validWheels, files, dependency)))
+            .distinct()
+            .toList(),
+        Stream.concat(
+                hashCheck.unavailableFiles().stream(),
+                candidateWheels.stream()
+                    .filter(wheel -> !validWheels.contains(wheel))
                     .map(wheel ->
                         new UnavailableDistributionFile(
                             wheel.filename(),
-                            List.of(Hash.sha256(sha256(wheel))),
+                            List.of(Hash.sha256(resolveSha256(wheel))),
                             Optional.empty())))
             .toList(),
-        chosen.stream()
+        validWheels.stream()
             .filter(wheel -> wheel.yanked().isPresent())
             .collect(
                 Collectors.toMap(
@@ -148,72 +159,78 @@ public record InstallableWheelFinder(
                     (first, _) -> first)));
   }
 
-  private WheelToVerify.Published published(
+  private WheelToVerify.Published toPublishedWheel(
       DistributionFile wheel, List<DistributionFile> files, DependencyToVerify dependency) {
-    Release release = name(wheel).release();
-    Optional<String> source = source(release, files, dependency).flatMap(DistributionFile::sha256);
-    Optional<Version> earlier =
-        source.isPresent()
+    Release release = parseWheelName(wheel).release();
+    Optional<String> sdistSha256 =
+        findSdist(release, files, dependency).flatMap(DistributionFile::sha256);
+    Optional<Version> lastVersionWithSdist =
+        sdistSha256.isPresent()
             ? Optional.empty()
-            : new PublishedDistributionFetcher(store, index).lastSdistBefore(release);
+            : new PublishedDistributionFetcher(store, index)
+                .findLastVersionWithSdistBefore(release);
     return new WheelToVerify.Published(
         wheel.filename(),
-        sha256(wheel),
-        source,
-        earlier.map(Version::toString),
-        lockedTime(wheel, dependency));
+        resolveSha256(wheel),
+        sdistSha256,
+        lastVersionWithSdist.map(Version::toString),
+        findLockedUploadTime(wheel, dependency));
   }
 
   /// An installer may build any permitted source distribution where no wheel fits.
-  private static Stream<VerificationCoverage.LeftOut> otherSources(
+  private static Stream<VerificationCoverage.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
-    Set<DistributionFile> compared =
+    Set<DistributionFile> comparedSdists =
         wheels.stream()
-            .flatMap(wheel -> source(name(wheel).release(), files, dependency).stream())
+            .flatMap(
+                wheel -> findSdist(parseWheelName(wheel).release(), files, dependency).stream())
             .collect(Collectors.toSet());
     return files.stream()
         .filter(
             file -> !wheels.isEmpty() && !file.isWheel() && file.hasAnyHash(dependency.hashes()))
         .filter(file ->
             SdistCandidate.of(file, dependency.release().name()).isPresent()
-                && compared.stream().noneMatch(one -> one.sha256().equals(file.sha256())))
+                && comparedSdists.stream().noneMatch(sdist -> sdist.sha256().equals(file.sha256())))
         .map(file ->
-            new VerificationCoverage.LeftOut(VerificationCoverage.Reason.SDIST, file.filename()));
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.SDIST, file.filename()));
   }
 
   public boolean isForOtherPlatform(WheelToVerify.Published wheel) {
-    return names.isForOtherPlatform(wheel.filename());
+    return nameMatcher.isForOtherPlatform(wheel.filename());
   }
 
-  private boolean isConfigured(ProjectName project, LockedPackageIndex named) {
-    return named.address().isEmpty() || index.hasIndexAt(project, named.toString());
+  private boolean isConfigured(ProjectName project, LockedPackageIndex lockedIndex) {
+    return lockedIndex.address().isEmpty() || index.hasIndexAt(project, lockedIndex.toString());
   }
 
-  private static Optional<Instant> lockedTime(
+  private static Optional<Instant> findLockedUploadTime(
       DistributionFile wheel, DependencyToVerify dependency) {
     return dependency.files().stream()
-        .filter(locked -> wheel.uploadTime().isEmpty() && locked.name().equals(wheel.filename()))
-        .flatMap(locked -> locked.uploaded().stream())
+        .filter(lockedFile ->
+            wheel.uploadTime().isEmpty() && lockedFile.name().equals(wheel.filename()))
+        .flatMap(lockedFile -> lockedFile.uploaded().stream())
         .findFirst();
   }
 
   /// Downloads wheels of other platforms only while they may explain a listed hash.
-  private List<DistributionFile> withHashes(
-      List<DistributionFile> listed, DependencyToVerify dependency) {
-    List<DistributionFile> files = new ArrayList<>(listed);
+  private List<DistributionFile> fillInHashes(
+      List<DistributionFile> indexFiles, DependencyToVerify dependency) {
+    List<DistributionFile> files = new ArrayList<>(indexFiles);
     files.replaceAll(file ->
         !file.isWheel()
-                || names.isInstallable(file)
-                || (kind == PublishedDistributionFetcher.Kind.PURE
+                || nameMatcher.isInstallable(file)
+                || (wheelFilter == PublishedDistributionFetcher.WheelFilter.PURE
                     && PublishedDistributionFetcher.isPure(file))
-                || (allPlatforms && file.mayHaveAnyHash(dependency.hashes()))
-            ? hashed(file, dependency)
+                || (includesAllPlatforms && file.mayHaveAnyHash(dependency.hashes()))
+            ? withComputedHashes(file, dependency)
             : file);
-    List<Hash> open = new ArrayList<>(LockHashesAgainstIndexCheck.unexplained(dependency, files));
-    for (int i = 0; i < files.size() && !open.isEmpty(); i++) {
-      if (files.get(i).mayHaveAnyHash(open)) {
-        files.set(i, hashed(files.get(i), dependency));
-        open.removeAll(files.get(i).hashes());
+    List<Hash> unmatchedHashes =
+        new ArrayList<>(LockHashesAgainstIndexCheck.findUnmatchedHashes(dependency, files));
+    for (int i = 0; i < files.size() && !unmatchedHashes.isEmpty(); i++) {
+      if (files.get(i).mayHaveAnyHash(unmatchedHashes)) {
+        files.set(i, withComputedHashes(files.get(i), dependency));
+        unmatchedHashes.removeAll(files.get(i).hashes());
       }
     }
     return files;
@@ -221,64 +238,70 @@ public record InstallableWheelFinder(
 
   /// The same wheels by the first index's word alone or, if there are none, the source
   /// distribution. Downloads only for a line of an input, where the stated hashes do not suffice.
-  public List<DistributionFile> listed(DependencyToVerify dependency) {
+  public List<DistributionFile> listInstallableFiles(DependencyToVerify dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
-        ofRelease(release, index.listFiles(release.name())).stream()
-            .filter(file -> !file.isWheel() || names.isInstallable(file))
-            .map(file -> dependency.listedAt().isPresent() ? hashed(file, dependency) : file)
+        filterByRelease(release, index.listFiles(release.name())).stream()
+            .filter(file -> !file.isWheel() || nameMatcher.isInstallable(file))
+            .map(file ->
+                dependency.listedAt().isPresent() ? withComputedHashes(file, dependency) : file)
             .toList();
     List<DistributionFile> wheels =
-        permitted(files.stream().filter(names::isInstallable).toList(), dependency);
-    return wheels.isEmpty() ? source(release, files, dependency).stream().toList() : wheels;
+        filterByLockedHashes(
+            files.stream().filter(nameMatcher::isInstallable).toList(), dependency);
+    return wheels.isEmpty() ? findSdist(release, files, dependency).stream().toList() : wheels;
   }
 
   /// `==1.0` also permits `1.0+local`.
-  private List<DistributionFile> ofRelease(Release release, List<DistributionFile> files) {
+  private List<DistributionFile> filterByRelease(Release release, List<DistributionFile> files) {
     if (files.isEmpty()) {
       throw AsamanException.notFound(
           release.name().value(),
           "in the index",
           Hint.of("check its name and which index is configured"));
     }
-    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(release.version());
+    VersionSpecifierSet specifier = VersionSpecifierSet.pinnedTo(release.version());
     return files.stream()
         .filter(file ->
-            InstallableWheelNameMatcher.version(file, release.name())
-                .filter(pin::contains)
+            InstallableWheelNameMatcher.parseVersion(file, release.name())
+                .filter(specifier::contains)
                 .isPresent())
         .toList();
   }
 
   /// An input that lists none of these files says nothing about them, as one with only the hashes
   /// of sources.
-  private static List<DistributionFile> permitted(
+  private static List<DistributionFile> filterByLockedHashes(
       List<DistributionFile> files, DependencyToVerify dependency) {
-    List<DistributionFile> listed =
+    List<DistributionFile> matchingFiles =
         files.stream().filter(file -> file.hasAnyHash(dependency.hashes())).toList();
-    return listed.isEmpty() ? files : listed;
+    return matchingFiles.isEmpty() ? files : matchingFiles;
   }
 
-  private List<DistributionFile> chosen(List<DistributionFile> wheels) {
-    List<DistributionFile> meant =
+  private List<DistributionFile> filterByKindAndPlatform(List<DistributionFile> wheels) {
+    List<DistributionFile> wheelsOfKind =
         wheels.stream()
-            .filter(wheel -> !names.isVariant(wheel.filename()))
+            .filter(wheel -> !nameMatcher.isVariant(wheel.filename()))
             .filter(wheel ->
-                kind == PublishedDistributionFetcher.Kind.BEST
+                wheelFilter == PublishedDistributionFetcher.WheelFilter.BEST
                     || PublishedDistributionFetcher.isPure(wheel)
-                        == (kind == PublishedDistributionFetcher.Kind.PURE))
+                        == (wheelFilter == PublishedDistributionFetcher.WheelFilter.PURE))
             .toList();
-    List<DistributionFile> installable = meant.stream().filter(names::isInstallable).toList();
-    return allPlatforms || (installable.isEmpty() && kind == PublishedDistributionFetcher.Kind.PURE)
-        ? meant
-        : installable;
+    List<DistributionFile> installableWheels =
+        wheelsOfKind.stream().filter(nameMatcher::isInstallable).toList();
+    return includesAllPlatforms
+            || (installableWheels.isEmpty()
+                && wheelFilter == PublishedDistributionFetcher.WheelFilter.PURE)
+        ? wheelsOfKind
+        : installableWheels;
   }
 
   /// The locked source distribution, if the input locks one; that of the wheel's own version comes
   /// first.
-  private static Optional<DistributionFile> source(
+  private static Optional<DistributionFile> findSdist(
       Release release, List<DistributionFile> files, DependencyToVerify dependency) {
-    return permitted(files.stream().filter(file -> !file.isWheel()).toList(), dependency).stream()
+    return filterByLockedHashes(files.stream().filter(file -> !file.isWheel()).toList(), dependency)
+        .stream()
         .flatMap(file -> SdistCandidate.of(file, release.name()).stream())
         .min(
             Comparator.comparing(
@@ -287,22 +310,23 @@ public record InstallableWheelFinder(
         .map(SdistCandidate::file);
   }
 
-  private static WheelName name(DistributionFile wheel) {
+  private static WheelName parseWheelName(DistributionFile wheel) {
     return WheelName.parse(wheel.filename());
   }
 
-  private String sha256(DistributionFile file) {
+  private String resolveSha256(DistributionFile file) {
     return file.sha256().orElseGet(() -> index.download(file, List.of(), store).hash());
   }
 
   /// Downloads and hashes a file, unless one stated SHA-256 decides whether the input permits it.
-  private DistributionFile hashed(DistributionFile file, DependencyToVerify dependency) {
+  private DistributionFile withComputedHashes(
+      DistributionFile file, DependencyToVerify dependency) {
     Set<String> algorithms = new TreeSet<>(Set.of("sha256"));
     dependency.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
     // Installers may download a wheel whose stated hash is not listed, and accept it by its bytes.
-    boolean unlisted =
+    boolean isUnlistedWheel =
         file.isWheel() && dependency.files().isEmpty() && !file.hasAnyHash(dependency.hashes());
-    if (!unlisted
+    if (!isUnlistedWheel
         && algorithms.size() == 1
         && file.hashes().stream()
                 .filter(hash -> hash.algorithm().equals("sha256"))
@@ -312,11 +336,12 @@ public record InstallableWheelFinder(
       return file;
     }
     Path content = store.verifiedPath(index.download(file, List.of(), store));
-    file.hashes().forEach(stated -> FileHasher.verify(file.filename(), content, List.of(stated)));
-    DistributionFile known = file;
+    file.hashes()
+        .forEach(indexHash -> FileHasher.verify(file.filename(), content, List.of(indexHash)));
+    DistributionFile hashedFile = file;
     for (Hash hash : FileHasher.hashFile(content, algorithms)) {
-      known = known.withHash(hash);
+      hashedFile = hashedFile.withHash(hash);
     }
-    return known;
+    return hashedFile;
   }
 }

@@ -20,98 +20,117 @@ import org.asaman.proof.model.VerificationCoverage;
 ///
 /// A mirror may lack files. That leaves them unverified, but contradicts nothing.
 ///
-/// @param otherPlatforms locked wheels that the index lacks and that no installer takes here
-/// @param spare nameless hashes that fit no file, while all that the index offers here is listed
+/// @param otherPlatformWheels locked wheels that the index lacks and that no installer takes here
+/// @param surplusHashes nameless hashes that fit no file, while all that the index offers here is
+///   listed
 record LockHashesAgainstIndexCheck(
-    List<UnavailableDistributionFile> missing, List<String> otherPlatforms, List<Hash> spare) {
+    List<UnavailableDistributionFile> unavailableFiles,
+    List<String> otherPlatformWheels,
+    List<Hash> surplusHashes) {
   /// Fails if the index contradicts the input.
   ///
-  /// @param elsewhere the lock's index if it is not configured; its files may have the same names
-  static LockHashesAgainstIndexCheck of(
+  /// @param unconfiguredIndex the lock's index if it is not configured; its files may have the same
+  ///   names
+  static LockHashesAgainstIndexCheck check(
       DependencyToVerify dependency,
       List<DistributionFile> files,
-      InstallableWheelNameMatcher names,
-      Optional<LockedPackageIndex> elsewhere,
-      boolean allPlatforms) {
-    List<UnavailableDistributionFile> missing = new ArrayList<>();
-    List<String> otherPlatforms = new ArrayList<>();
-    for (LockedFile locked : dependency.files()) {
-      String name = locked.name();
-      List<Hash> hash = List.of(locked.hash());
-      List<DistributionFile> named =
+      InstallableWheelNameMatcher nameMatcher,
+      Optional<LockedPackageIndex> unconfiguredIndex,
+      boolean includesAllPlatforms) {
+    List<UnavailableDistributionFile> unavailableFiles = new ArrayList<>();
+    List<String> otherPlatformWheels = new ArrayList<>();
+    for (LockedFile lockedFile : dependency.files()) {
+      String name = lockedFile.name();
+      List<Hash> lockedHashes = List.of(lockedFile.hash());
+      List<DistributionFile> sameNameFiles =
           files.stream().filter(file -> file.filename().equals(name)).toList();
-      boolean otherPlatform = !allPlatforms && names.isForOtherPlatform(name);
-      if (name.isEmpty() || named.stream().anyMatch(file -> file.hasAnyHash(hash))) {
+      boolean isForOtherPlatform = !includesAllPlatforms && nameMatcher.isForOtherPlatform(name);
+      if (name.isEmpty()
+          || sameNameFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes))) {
         continue;
       }
-      boolean renamed = files.stream().anyMatch(file -> file.hasAnyHash(hash));
-      boolean replaced =
-          !named.isEmpty() && named.stream().noneMatch(file -> file.mayHaveAnyHash(hash));
-      if (renamed || (replaced && elsewhere.isEmpty())) {
-        throw contradiction(dependency, locked.hash(), name);
+      boolean isRenamed = files.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
+      boolean isReplaced =
+          !sameNameFiles.isEmpty()
+              && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));
+      if (isRenamed || (isReplaced && unconfiguredIndex.isEmpty())) {
+        throw hashMismatchError(dependency, lockedFile.hash(), name);
       }
-      if (otherPlatform) {
-        otherPlatforms.add(name);
+      if (isForOtherPlatform) {
+        otherPlatformWheels.add(name);
       } else {
-        missing.add(new UnavailableDistributionFile(name, hash, elsewhere));
+        unavailableFiles.add(
+            new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
       }
     }
-    List<Hash> unexplained = unexplained(dependency, files);
-    if (!unexplained.isEmpty()) {
-      if (elsewhere.isEmpty()
-          && (noneListed(files, dependency)
-              || noneListed(files.stream().filter(names::isInstallable).toList(), dependency))) {
-        throw contradiction(dependency, unexplained.getFirst(), "file of it");
+    List<Hash> unmatchedHashes = findUnmatchedHashes(dependency, files);
+    if (!unmatchedHashes.isEmpty()) {
+      if (unconfiguredIndex.isEmpty()
+          && (hasOnlyUnlockedFiles(files, dependency)
+              || hasOnlyUnlockedFiles(
+                  files.stream().filter(nameMatcher::isInstallable).toList(), dependency))) {
+        throw hashMismatchError(dependency, unmatchedHashes.getFirst(), "file of it");
       }
-      if (!allPlatforms && elsewhere.isEmpty() && listsAllOffered(dependency, files, names)) {
-        return new LockHashesAgainstIndexCheck(missing, otherPlatforms, unexplained);
+      if (!includesAllPlatforms
+          && unconfiguredIndex.isEmpty()
+          && locksAllInstallableFiles(dependency, files, nameMatcher)) {
+        return new LockHashesAgainstIndexCheck(
+            unavailableFiles, otherPlatformWheels, unmatchedHashes);
       }
-      missing.add(new UnavailableDistributionFile("", unexplained, elsewhere));
+      unavailableFiles.add(new UnavailableDistributionFile("", unmatchedHashes, unconfiguredIndex));
     }
-    return new LockHashesAgainstIndexCheck(missing, otherPlatforms, List.of());
+    return new LockHashesAgainstIndexCheck(unavailableFiles, otherPlatformWheels, List.of());
   }
 
   /// An offered file that is not listed may have replaced the one with the unexplained hash.
-  private static boolean listsAllOffered(
+  private static boolean locksAllInstallableFiles(
       DependencyToVerify dependency,
       List<DistributionFile> files,
-      InstallableWheelNameMatcher names) {
-    List<DistributionFile> wheels = files.stream().filter(names::isInstallable).toList();
+      InstallableWheelNameMatcher nameMatcher) {
+    List<DistributionFile> wheels = files.stream().filter(nameMatcher::isInstallable).toList();
     return !wheels.isEmpty()
         && wheels.stream().allMatch(wheel -> wheel.hasAnyHash(dependency.hashes()))
-        && !noneListed(files.stream().filter(file -> !file.isWheel()).toList(), dependency);
+        && !hasOnlyUnlockedFiles(
+            files.stream().filter(file -> !file.isWheel()).toList(), dependency);
   }
 
-  Stream<VerificationCoverage.LeftOut> leftOut(Release release) {
+  Stream<VerificationCoverage.SkippedItem> listSkippedFiles(Release release) {
     return Stream.concat(
-        otherPlatforms.stream()
+        otherPlatformWheels.stream()
             .map(name ->
-                new VerificationCoverage.LeftOut(VerificationCoverage.Reason.PLATFORM, name)),
-        spare.stream()
+                new VerificationCoverage.SkippedItem(
+                    VerificationCoverage.SkipReason.PLATFORM, name)),
+        surplusHashes.stream()
             .map(hash ->
-                new VerificationCoverage.LeftOut(
-                    VerificationCoverage.Reason.HASH, release.displayName() + " " + hash)));
+                new VerificationCoverage.SkippedItem(
+                    VerificationCoverage.SkipReason.HASH, release.displayName() + " " + hash)));
   }
 
   /// The hashes without a file name that none of the files is known to have.
-  static List<Hash> unexplained(DependencyToVerify dependency, List<DistributionFile> files) {
-    Set<Hash> known = new HashSet<>();
-    files.forEach(file -> known.addAll(file.hashes()));
+  static List<Hash> findUnmatchedHashes(
+      DependencyToVerify dependency, List<DistributionFile> files) {
+    Set<Hash> matchedHashes = new HashSet<>();
+    files.forEach(file -> matchedHashes.addAll(file.hashes()));
     dependency.files().stream()
         .filter(file -> !file.name().isEmpty())
-        .forEach(file -> known.add(file.hash()));
-    return dependency.hashes().stream().filter(hash -> !known.contains(hash)).toList();
+        .forEach(file -> matchedHashes.add(file.hash()));
+    return dependency.hashes().stream().filter(hash -> !matchedHashes.contains(hash)).toList();
   }
 
-  private static boolean noneListed(List<DistributionFile> files, DependencyToVerify dependency) {
+  private static boolean hasOnlyUnlockedFiles(
+      List<DistributionFile> files, DependencyToVerify dependency) {
     return !files.isEmpty()
         && files.stream().noneMatch(file -> file.hasAnyHash(dependency.hashes()));
   }
 
-  private static AsamanException contradiction(
-      DependencyToVerify dependency, Hash hash, String file) {
-    String what =
-        "is listed with " + hash + ", which the index has for no " + file + "; do not install it";
-    return AsamanException.badWheel(dependency.release().displayName(), what);
+  private static AsamanException hashMismatchError(
+      DependencyToVerify dependency, Hash hash, String fileDescription) {
+    String message =
+        "is listed with "
+            + hash
+            + ", which the index has for no "
+            + fileDescription
+            + "; do not install it";
+    return AsamanException.badWheel(dependency.release().displayName(), message);
   }
 }

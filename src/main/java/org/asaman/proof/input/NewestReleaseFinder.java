@@ -17,13 +17,13 @@ final class NewestReleaseFinder {
 
   /// Skips what is yanked or not for this Python, and takes a pre-release only if there is nothing
   /// else.
-  static Release of(ProjectName name, PackageIndexClient index, PythonInterpreter python) {
-    InstallableWheelNameMatcher names = new InstallableWheelNameMatcher(python);
-    Version running = Version.parse(python.version());
+  static Release find(ProjectName name, PackageIndexClient index, PythonInterpreter python) {
+    InstallableWheelNameMatcher nameMatcher = new InstallableWheelNameMatcher(python);
+    Version pythonVersion = Version.parse(python.version());
     List<Version> versions =
         index.listFilesFromAllIndexes(name).stream()
-            .filter(file -> file.yanked().isEmpty() && file.supportsPython(running))
-            .filter(file -> !file.isWheel() || names.isInstallable(file))
+            .filter(file -> file.yanked().isEmpty() && file.supportsPython(pythonVersion))
+            .filter(file -> !file.isWheel() || nameMatcher.isInstallable(file))
             .flatMap(file -> file.version(name).stream())
             .toList();
     return new Release(

@@ -22,7 +22,7 @@ import org.asaman.proof.model.DependencyToVerify;
 final class OtherPlatformRequirementFinder {
   private OtherPlatformRequirementFinder() {}
 
-  static List<RequirementLine> lines(
+  static List<RequirementLine> findRequirements(
       InterpreterFilteredRequirements input, GroupAndExtraSelection selection) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
@@ -31,18 +31,20 @@ final class OtherPlatformRequirementFinder {
                 .read(input.path(), problems)
             : input.file();
     AsamanException.throwIfAny(problems);
-    Set<List<?>> here =
-        input.lines().stream().map(OtherPlatformRequirementFinder::key).collect(Collectors.toSet());
+    Set<List<?>> currentPlatformKeys =
+        input.lines().stream()
+            .map(OtherPlatformRequirementFinder::identityKey)
+            .collect(Collectors.toSet());
     return file.lines().stream()
         .filter(line ->
             !(line.target() instanceof RequirementTarget.WorkspaceProject)
                 && line.appliesTo(Marker.ANY_PLATFORM))
-        .flatMap(line -> pinned(line, file))
-        .filter(line -> !here.contains(key(line)))
+        .flatMap(line -> applyEachConstraint(line, file))
+        .filter(line -> !currentPlatformKeys.contains(identityKey(line)))
         .toList();
   }
 
-  private static List<?> key(RequirementLine line) {
+  private static List<?> identityKey(RequirementLine line) {
     return List.of(
         line.origin(),
         line.target().name(),
@@ -50,18 +52,20 @@ final class OtherPlatformRequirementFinder {
   }
 
   /// Constraints may pin another version for each platform.
-  private static Stream<RequirementLine> pinned(RequirementLine line, RequirementsFile file) {
-    List<RequirementLine> pins = new ArrayList<>();
+  private static Stream<RequirementLine> applyEachConstraint(
+      RequirementLine line, RequirementsFile file) {
+    List<RequirementLine> pinnedLines = new ArrayList<>();
     for (RequirementLine constraint : file.constraints()) {
       if (constraint.target().name().equals(line.target().name())) {
-        RequirementsFile limit =
+        RequirementsFile singleConstraintFile =
             new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
         // After an error, no platform installs the line under this constraint.
-        ExceptionTranslator.tryGet(() -> limit.applyConstraints(line, Marker.ANY_PLATFORM))
-            .ifPresent(pins::add);
+        ExceptionTranslator.tryGet(
+                () -> singleConstraintFile.applyConstraints(line, Marker.ANY_PLATFORM))
+            .ifPresent(pinnedLines::add);
       }
     }
-    pins.removeIf(pin -> DependencyToVerify.of(pin).isEmpty());
-    return pins.isEmpty() ? Stream.of(line) : pins.stream();
+    pinnedLines.removeIf(pinnedLine -> DependencyToVerify.of(pinnedLine).isEmpty());
+    return pinnedLines.isEmpty() ? Stream.of(line) : pinnedLines.stream();
   }
 }

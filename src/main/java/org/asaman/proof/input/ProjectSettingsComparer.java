@@ -30,168 +30,188 @@ import org.asaman.proof.model.WheelMatchLevel;
 
 /// Compares the earlier settings of a project with today's.
 final class ProjectSettingsComparer {
-  private static final Pattern SELECTS_FILES =
+  private static final Pattern FILE_SELECTION_OPTION =
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
 
-  private final ProjectConfig before;
-  private final ProjectConfig after;
-  private final String file;
-  private final UnaryOperator<String> relocate;
-  private final Set<ProjectName> lessAccepted;
-  private final List<LoosenedVerificationSetting> loosened = new ArrayList<>();
+  private final ProjectConfig baselineConfig;
+  private final ProjectConfig currentConfig;
+  private final String settingsFile;
+  private final UnaryOperator<String> toWorkingTreePaths;
+  private final Set<ProjectName> packagesWithRevokedAcceptance;
+  private final List<LoosenedVerificationSetting> loosenedSettings = new ArrayList<>();
 
-  /// @param relocate turns the paths in an earlier value into today's
+  /// @param toWorkingTreePaths turns the paths in an earlier value into today's
   ProjectSettingsComparer(
-      ProjectConfig before, ProjectConfig after, String file, UnaryOperator<String> relocate) {
-    this.before = before;
-    this.after = after;
-    this.file = file;
-    this.relocate = relocate;
-    lessAccepted =
-        onlyIn(before.verify(), after.verify())
+      ProjectConfig baselineConfig,
+      ProjectConfig currentConfig,
+      String settingsFile,
+      UnaryOperator<String> toWorkingTreePaths) {
+    this.baselineConfig = baselineConfig;
+    this.currentConfig = currentConfig;
+    this.settingsFile = settingsFile;
+    this.toWorkingTreePaths = toWorkingTreePaths;
+    packagesWithRevokedAcceptance =
+        acceptedFindingsOnlyIn(baselineConfig.verify(), currentConfig.verify())
             .map(AcceptedFinding::name)
             .collect(Collectors.toSet());
-    compareVerify(before.verify(), after.verify());
-    compareRepositories(before.verify().repository(), after.verify().repository());
-    compareTrust();
-    after.packageEntries().forEach(this::compareBuild);
-    List<String> known = before.options().stream().map(relocate).toList();
-    after.options().stream()
-        .filter(option -> !known.contains(option))
-        .forEach(option -> add(Kind.OPTION, "", "", withoutLogin(option)));
+    compareVerifySettings(baselineConfig.verify(), currentConfig.verify());
+    compareRepositories(baselineConfig.verify().repository(), currentConfig.verify().repository());
+    compareTrustedBuilders();
+    currentConfig.packageEntries().forEach(this::compareBuildSettings);
+    List<String> baselineOptions =
+        baselineConfig.options().stream().map(toWorkingTreePaths).toList();
+    currentConfig.options().stream()
+        .filter(option -> !baselineOptions.contains(option))
+        .forEach(option -> recordLoosenedSetting(Kind.OPTION, "", "", stripCredentials(option)));
   }
 
-  List<LoosenedVerificationSetting> loosened() {
-    return List.copyOf(loosened);
+  List<LoosenedVerificationSetting> loosenedSettings() {
+    return List.copyOf(loosenedSettings);
   }
 
   /// Whether any wheel that passed before may fail now.
-  boolean affectsAll() {
-    return require(after).compareTo(require(before)) < 0
-        || after.verify().flags().stream()
-            .anyMatch(one -> !one.selectsPackages() && !before.verify().isEnabled(one))
-        || quorum(after) > quorum(before)
-        || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
-        || !builders(after).containsAll(earlierBuilders())
-        || !selecting(before).map(relocate).toList().equals(selecting(after).toList());
+  boolean affectsAllPackages() {
+    return requiredLevelOf(currentConfig).compareTo(requiredLevelOf(baselineConfig)) < 0
+        || currentConfig.verify().flags().stream()
+            .anyMatch(flag -> !flag.selectsPackages() && !baselineConfig.verify().isEnabled(flag))
+        || quorumOf(currentConfig) > quorumOf(baselineConfig)
+        || !currentConfig
+            .verify()
+            .repository()
+            .hosts()
+            .containsAll(baselineConfig.verify().repository().hosts())
+        || !trustedBuildersOf(currentConfig).containsAll(baselineBuilders())
+        || !fileSelectionOptions(baselineConfig)
+            .map(toWorkingTreePaths)
+            .toList()
+            .equals(fileSelectionOptions(currentConfig).toList());
   }
 
   /// Whether the release lost an exception, has another repository, or is built differently.
   boolean affects(Release release) {
-    return losesException(release.name())
-        || !relocate
-            .apply(repository(before, release.name()))
-            .equals(repository(after, release.name()))
-        || !before
+    return hasLostExemption(release.name())
+        || !toWorkingTreePaths
+            .apply(describeRepository(baselineConfig, release.name()))
+            .equals(describeRepository(currentConfig, release.name()))
+        || !baselineConfig
             .forPackage(release.name(), release.version())
             .lockLines()
-            .equals(after.forPackage(release.name(), release.version()).lockLines());
+            .equals(currentConfig.forPackage(release.name(), release.version()).lockLines());
   }
 
   /// Whether something was accepted of a package that no longer is.
-  boolean losesException(ProjectName name) {
-    return uncovered(before.verify(), after.verify()).anyMatch(gone -> gone.name().equals(name))
-        || lessAccepted.contains(name);
+  boolean hasLostExemption(ProjectName name) {
+    return findUncoveredAllowEntries(baselineConfig.verify(), currentConfig.verify())
+            .anyMatch(removedEntry -> removedEntry.name().equals(name))
+        || packagesWithRevokedAcceptance.contains(name);
   }
 
   /// The decisions that the other settings lack. A new reason makes no new decision.
-  private static Stream<AcceptedFinding> onlyIn(
-      VerificationConfig settings, VerificationConfig others) {
-    Function<AcceptedFinding, List<?>> effect =
-        one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
-    Set<List<?>> known = others.acceptedFindings().stream().map(effect).collect(Collectors.toSet());
-    return settings.acceptedFindings().stream().filter(one -> !known.contains(effect.apply(one)));
+  private static Stream<AcceptedFinding> acceptedFindingsOnlyIn(
+      VerificationConfig settings, VerificationConfig otherSettings) {
+    Function<AcceptedFinding, List<?>> toKey =
+        finding -> List.of(finding.name(), finding.check(), finding.subject(), finding.seenIn());
+    Set<List<?>> otherKeys =
+        otherSettings.acceptedFindings().stream().map(toKey).collect(Collectors.toSet());
+    return settings.acceptedFindings().stream()
+        .filter(finding -> !otherKeys.contains(toKey.apply(finding)));
   }
 
-  static String withoutLogin(String text) {
+  static String stripCredentials(String text) {
     return SecretRedactor.redact(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
   }
 
-  private void compareVerify(VerificationConfig old, VerificationConfig now) {
-    uncovered(now, old)
-        .forEach(one ->
-            add(
-                Kind.EXCEPTION,
-                one.requirement(),
+  private void compareVerifySettings(
+      VerificationConfig oldSettings, VerificationConfig newSettings) {
+    findUncoveredAllowEntries(newSettings, oldSettings)
+        .forEach(entry ->
+            recordLoosenedSetting(
+                Kind.ALLOW_ENTRY,
+                entry.requirement(),
                 "",
                 "%s, %s (%s)"
                     .formatted(
-                        one.result(),
-                        one.sha256()
+                        entry.result(),
+                        entry
+                            .sha256()
                             .map(hash -> "sha256 " + hash)
-                            .orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
-                        one.reason())));
-    String decisions = AcceptedFindingsFile.pathFor(Path.of(file)).toString();
-    onlyIn(now, old)
+                            .orElse(
+                                entry.paths().isEmpty() ? "any file" : entry.paths().toString()),
+                        entry.reason())));
+    String acceptedFindingsPath = AcceptedFindingsFile.pathFor(Path.of(settingsFile)).toString();
+    acceptedFindingsOnlyIn(newSettings, oldSettings)
         .collect(
             Collectors.groupingBy(
-                one -> List.of(one.name().value(), one.reason()),
+                finding -> List.of(finding.name().value(), finding.reason()),
                 LinkedHashMap::new,
                 Collectors.mapping(AcceptedFinding::describeSubject, Collectors.toList())))
-        .forEach((key, all) ->
-            loosened.add(
+        .forEach((key, subjects) ->
+            loosenedSettings.add(
                 new LoosenedVerificationSetting(
-                    Kind.ACCEPTED,
-                    decisions,
+                    Kind.ACCEPTED_FINDING,
+                    acceptedFindingsPath,
                     key.getFirst(),
                     "",
-                    DisplayTextSanitizer.truncate(String.join(", ", all), 1000)
-                        + (all.size() > 1 ? ", " + all.size() + " in all" : "")
+                    DisplayTextSanitizer.truncate(String.join(", ", subjects), 1000)
+                        + (subjects.size() > 1 ? ", " + subjects.size() + " in all" : "")
                         + " ("
                         + key.getLast()
                         + ")")));
-    if (require(after).compareTo(require(before)) > 0) {
-      add(Kind.REQUIRE, "", require(before), require(after));
+    if (requiredLevelOf(currentConfig).compareTo(requiredLevelOf(baselineConfig)) > 0) {
+      recordLoosenedSetting(
+          Kind.REQUIRED_LEVEL, "", requiredLevelOf(baselineConfig), requiredLevelOf(currentConfig));
     }
-    old.flags().stream()
-        .filter(one -> !now.isEnabled(one))
+    oldSettings.flags().stream()
+        .filter(flag -> !newSettings.isEnabled(flag))
         .sorted()
-        .forEach(one -> add(Kind.turnedOff(one), "", "", ""));
+        .forEach(flag -> recordLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 
   /// The exceptions that accept something which the other settings do not.
-  private static Stream<VerificationConfig.AllowEntry> uncovered(
-      VerificationConfig settings, VerificationConfig others) {
+  private static Stream<VerificationConfig.AllowEntry> findUncoveredAllowEntries(
+      VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()
-        .filter(one ->
-            one.version()
+        .filter(entry ->
+            entry
+                    .version()
                     .map(version ->
-                        others.findAllowEntry(
-                            new Release(one.name(), version),
-                            one.result(),
-                            one.sha256().orElse("any")))
+                        otherSettings.findAllowEntry(
+                            new Release(entry.name(), version),
+                            entry.result(),
+                            entry.sha256().orElse("any")))
                     .orElseGet(() ->
-                        one.paths().isEmpty()
-                            ? others.findUnversionedAllowEntry(one.name())
-                            : others.allow().stream()
-                                .filter(other ->
-                                    other.name().equals(one.name())
-                                        && other.paths().containsAll(one.paths()))
+                        entry.paths().isEmpty()
+                            ? otherSettings.findUnversionedAllowEntry(entry.name())
+                            : otherSettings.allow().stream()
+                                .filter(otherEntry ->
+                                    otherEntry.name().equals(entry.name())
+                                        && otherEntry.paths().containsAll(entry.paths()))
                                 .findFirst())
                     .isEmpty()
-                && !others.allow().contains(one));
+                && !otherSettings.allow().contains(entry));
   }
 
-  private void compareRepositories(GitRepositoryConfig old, GitRepositoryConfig now) {
+  private void compareRepositories(
+      GitRepositoryConfig oldSettings, GitRepositoryConfig newSettings) {
 
-    now.hosts().stream()
-        .filter(host -> !old.hosts().contains(host))
-        .forEach(host -> add(Kind.REPOSITORY_HOST, "", "", host));
-    Set<ProjectName> names = new TreeSet<>(old.repositories().keySet());
-    names.addAll(now.repositories().keySet());
+    newSettings.hosts().stream()
+        .filter(host -> !oldSettings.hosts().contains(host))
+        .forEach(host -> recordLoosenedSetting(Kind.REPOSITORY_HOST, "", "", host));
+    Set<ProjectName> names = new TreeSet<>(oldSettings.repositories().keySet());
+    names.addAll(newSettings.repositories().keySet());
     for (ProjectName name : names) {
-      String earlier = relocate.apply(repository(before, name));
-      if (!earlier.equals(repository(after, name))) {
-        add(
+      String oldRepository = toWorkingTreePaths.apply(describeRepository(baselineConfig, name));
+      if (!oldRepository.equals(describeRepository(currentConfig, name))) {
+        recordLoosenedSetting(
             Kind.REPOSITORY,
             name.value(),
-            withoutLogin(earlier),
-            withoutLogin(repository(after, name)));
+            stripCredentials(oldRepository),
+            stripCredentials(describeRepository(currentConfig, name)));
       }
     }
   }
 
-  private static String repository(ProjectConfig config, ProjectName name) {
+  private static String describeRepository(ProjectConfig config, ProjectName name) {
     return config
         .verify()
         .repository()
@@ -199,102 +219,138 @@ final class ProjectSettingsComparer {
         .getOrDefault(name, "the one that the release names");
   }
 
-  private void compareTrust() {
-    if (quorum(after) < quorum(before)) {
-      add(Kind.QUORUM, "", quorum(before), quorum(after));
+  private void compareTrustedBuilders() {
+    if (quorumOf(currentConfig) < quorumOf(baselineConfig)) {
+      recordLoosenedSetting(Kind.QUORUM, "", quorumOf(baselineConfig), quorumOf(currentConfig));
     }
-    Map<String, TrustedBuildersConfig.TrustedBuilder> earlier = new TreeMap<>();
-    earlierBuilders().forEach(builder -> earlier.put(builder.name(), builder));
-    for (TrustedBuildersConfig.TrustedBuilder now : builders(after)) {
-      TrustedBuildersConfig.TrustedBuilder old = earlier.remove(now.name());
-      if (old == null) {
-        add(Kind.BUILDER, now.name(), "", evidence(now));
+    Map<String, TrustedBuildersConfig.TrustedBuilder> oldBuildersByName = new TreeMap<>();
+    baselineBuilders().forEach(builder -> oldBuildersByName.put(builder.name(), builder));
+    for (TrustedBuildersConfig.TrustedBuilder newBuilder : trustedBuildersOf(currentConfig)) {
+      TrustedBuildersConfig.TrustedBuilder oldBuilder = oldBuildersByName.remove(newBuilder.name());
+      if (oldBuilder == null) {
+        recordLoosenedSetting(
+            Kind.BUILDER, newBuilder.name(), "", formatAttestationLocation(newBuilder));
       } else {
-        compareBuilder(old, now);
+        compareBuilder(oldBuilder, newBuilder);
       }
     }
     // A builder that is gone can no longer object.
-    earlier.keySet().forEach(name -> add(Kind.BUILDER_REMOVED, name, "", ""));
+    oldBuildersByName
+        .keySet()
+        .forEach(name -> recordLoosenedSetting(Kind.BUILDER_REMOVED, name, "", ""));
   }
 
   private void compareBuilder(
-      TrustedBuildersConfig.TrustedBuilder old, TrustedBuildersConfig.TrustedBuilder now) {
-    now.keys().stream()
-        .filter(key -> !old.keys().contains(key))
-        .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));
-    if (!old.evidenceLocation().equals(now.evidenceLocation())
-        || old.ossRebuild() != now.ossRebuild()) {
-      add(Kind.BUILDER_EVIDENCE, now.name(), evidence(old), evidence(now));
+      TrustedBuildersConfig.TrustedBuilder oldBuilder,
+      TrustedBuildersConfig.TrustedBuilder newBuilder) {
+    newBuilder.keys().stream()
+        .filter(key -> !oldBuilder.keys().contains(key))
+        .forEach(key -> recordLoosenedSetting(Kind.BUILDER_KEY, newBuilder.name(), "", key.id()));
+    if (!oldBuilder.evidenceLocation().equals(newBuilder.evidenceLocation())
+        || oldBuilder.ossRebuild() != newBuilder.ossRebuild()) {
+      recordLoosenedSetting(
+          Kind.BUILDER_EVIDENCE,
+          newBuilder.name(),
+          formatAttestationLocation(oldBuilder),
+          formatAttestationLocation(newBuilder));
     }
-    if (now.validFrom().orElse(Instant.MIN).isBefore(old.validFrom().orElse(Instant.MIN))
-        || now.validUntil().orElse(Instant.MAX).isAfter(old.validUntil().orElse(Instant.MAX))) {
-      add(Kind.BUILDER_PERIOD, now.name(), period(old), period(now));
+    if (newBuilder
+            .validFrom()
+            .orElse(Instant.MIN)
+            .isBefore(oldBuilder.validFrom().orElse(Instant.MIN))
+        || newBuilder
+            .validUntil()
+            .orElse(Instant.MAX)
+            .isAfter(oldBuilder.validUntil().orElse(Instant.MAX))) {
+      recordLoosenedSetting(
+          Kind.BUILDER_PERIOD,
+          newBuilder.name(),
+          formatValidityPeriod(oldBuilder),
+          formatValidityPeriod(newBuilder));
     }
-    if (!old.projects().isEmpty()
-        && (now.projects().isEmpty() || !old.projects().containsAll(now.projects()))) {
-      add(Kind.BUILDER_PROJECTS, now.name(), projects(old), projects(now));
+    if (!oldBuilder.projects().isEmpty()
+        && (newBuilder.projects().isEmpty()
+            || !oldBuilder.projects().containsAll(newBuilder.projects()))) {
+      recordLoosenedSetting(
+          Kind.BUILDER_PROJECTS,
+          newBuilder.name(),
+          formatProjects(oldBuilder),
+          formatProjects(newBuilder));
     }
   }
 
-  private void compareBuild(ProjectConfig.PackageEntry now) {
-    List<String> known =
-        before.packageEntries().stream()
-            .filter(old -> old.name().equals(now.name()) && old.versions().equals(now.versions()))
-            .flatMap(old -> old.settings().lockLines().stream())
+  private void compareBuildSettings(ProjectConfig.PackageEntry newEntry) {
+    List<String> baselineLines =
+        baselineConfig.packageEntries().stream()
+            .filter(oldEntry ->
+                oldEntry.name().equals(newEntry.name())
+                    && oldEntry.versions().equals(newEntry.versions()))
+            .flatMap(oldEntry -> oldEntry.settings().lockLines().stream())
             .toList();
-    now.settings().lockLines().stream()
-        .filter(fact -> !known.contains(fact))
-        .forEach(
-            fact -> add(Kind.BUILD, now.name().value() + now.versions(), "", withoutLogin(fact)));
+    newEntry.settings().lockLines().stream()
+        .filter(settingLine -> !baselineLines.contains(settingLine))
+        .forEach(settingLine ->
+            recordLoosenedSetting(
+                Kind.BUILD_SETTING,
+                newEntry.name().value() + newEntry.versions(),
+                "",
+                stripCredentials(settingLine)));
   }
 
-  private void add(Kind kind, String subject, Object old, Object now) {
-    loosened.add(
-        new LoosenedVerificationSetting(kind, file, subject, old.toString(), now.toString()));
+  private void recordLoosenedSetting(Kind kind, String subject, Object oldValue, Object newValue) {
+    loosenedSettings.add(
+        new LoosenedVerificationSetting(
+            kind, settingsFile, subject, oldValue.toString(), newValue.toString()));
   }
 
-  private List<TrustedBuildersConfig.TrustedBuilder> earlierBuilders() {
-    return builders(before).stream()
-        .map(old ->
+  private List<TrustedBuildersConfig.TrustedBuilder> baselineBuilders() {
+    return trustedBuildersOf(baselineConfig).stream()
+        .map(builder ->
             new TrustedBuildersConfig.TrustedBuilder(
-                old.name(),
-                old.keys(),
-                relocate.apply(old.evidenceLocation()),
-                old.ossRebuild(),
-                old.validFrom(),
-                old.validUntil(),
-                old.projects()))
+                builder.name(),
+                builder.keys(),
+                toWorkingTreePaths.apply(builder.evidenceLocation()),
+                builder.ossRebuild(),
+                builder.validFrom(),
+                builder.validUntil(),
+                builder.projects()))
         .toList();
   }
 
-  private static List<TrustedBuildersConfig.TrustedBuilder> builders(ProjectConfig config) {
+  private static List<TrustedBuildersConfig.TrustedBuilder> trustedBuildersOf(
+      ProjectConfig config) {
     return config.trust().map(TrustedBuildersConfig::builders).orElse(List.of());
   }
 
-  private static int quorum(ProjectConfig config) {
+  private static int quorumOf(ProjectConfig config) {
     return config.trust().map(TrustedBuildersConfig::quorum).orElse(1);
   }
 
-  private static WheelMatchLevel require(ProjectConfig config) {
-    return config.verify().require().map(WheelMatchLevel::of).orElse(WheelMatchLevel.COMPILED);
+  private static WheelMatchLevel requiredLevelOf(ProjectConfig config) {
+    return config
+        .verify()
+        .require()
+        .map(WheelMatchLevel::fromLabel)
+        .orElse(WheelMatchLevel.COMPILED);
   }
 
-  private static Stream<String> selecting(ProjectConfig config) {
-    return config.options().stream().filter(option -> SELECTS_FILES.matcher(option).lookingAt());
+  private static Stream<String> fileSelectionOptions(ProjectConfig config) {
+    return config.options().stream()
+        .filter(option -> FILE_SELECTION_OPTION.matcher(option).lookingAt());
   }
 
-  private static String evidence(TrustedBuildersConfig.TrustedBuilder builder) {
-    return withoutLogin(builder.evidenceLocation())
+  private static String formatAttestationLocation(TrustedBuildersConfig.TrustedBuilder builder) {
+    return stripCredentials(builder.evidenceLocation())
         + (builder.ossRebuild() ? " as oss-rebuild" : "");
   }
 
-  private static String period(TrustedBuildersConfig.TrustedBuilder builder) {
+  private static String formatValidityPeriod(TrustedBuildersConfig.TrustedBuilder builder) {
     return builder.validFrom().map(Instant::toString).orElse("no start")
         + " to "
         + builder.validUntil().map(Instant::toString).orElse("no end");
   }
 
-  private static String projects(TrustedBuildersConfig.TrustedBuilder builder) {
+  private static String formatProjects(TrustedBuildersConfig.TrustedBuilder builder) {
     return builder.projects().isEmpty()
         ? "all"
         : builder.projects().stream()

@@ -34,7 +34,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
 
   /// Which of a release's wheels are meant.
-  public enum Kind {
+  public enum WheelFilter {
     /// All that an installer could take here.
     BEST,
     /// Those for every platform.
@@ -51,23 +51,23 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   /// A release's wheel and sdist as an index lists them.
   ///
   /// @param wheel none where a wheel was named that the index does not have
-  /// @param alsoNative whether the release has wheels with machine code too
-  public record Files(
-      Optional<DistributionFile> wheel, DistributionFile sdist, boolean alsoNative) {}
+  /// @param releaseHasNativeWheels whether the release has wheels with machine code too
+  public record WheelAndSdist(
+      Optional<DistributionFile> wheel, DistributionFile sdist, boolean releaseHasNativeWheels) {}
 
   /// The newest setuptools that had a wheel at a moment.
-  public Optional<Version> setuptools(Instant moment) {
+  public Optional<Version> findNewestSetuptoolsAt(Instant cutoff) {
     return index.listFiles(SETUPTOOLS).stream()
         .filter(file -> file.isWheel() && file.yanked().isEmpty())
-        .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
+        .filter(file -> file.uploadTime().filter(cutoff::isAfter).isPresent())
         .flatMap(file -> file.version(SETUPTOOLS).stream())
         .filter(version -> !version.isPrerelease())
         .max(Comparator.naturalOrder())
-        .or(() -> new ReleaseDateFinder(store, index).findNewestVersionAt(SETUPTOOLS, moment));
+        .or(() -> new ReleaseDateFinder(store, index).findNewestVersionAt(SETUPTOOLS, cutoff));
   }
 
   /// The newest earlier release that has a source distribution.
-  public Optional<Version> lastSdistBefore(Release release) {
+  public Optional<Version> findLastVersionWithSdistBefore(Release release) {
     return index.listFilesUnfiltered(release.name()).stream()
         .filter(file -> !file.isWheel())
         .flatMap(file -> file.version(release.name()).stream())
@@ -76,33 +76,33 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   }
 
   /// The wheel that is meant, if the index has it, and the sdist of its release.
-  public Files find(WheelToVerify original) {
-    return switch (original) {
-      case WheelToVerify.Published published -> listed(published);
+  public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
+    return switch (target) {
+      case WheelToVerify.Published published -> findByHashes(published);
       case WheelToVerify.OnDisk onDisk ->
           onDisk
               .sdist()
               .map(sdist ->
-                  new Files(
-                      Optional.of(UnpublishedWheelSdistFinder.listed(onDisk.path(), store)),
+                  new WheelAndSdist(
+                      Optional.of(
+                          UnpublishedWheelSdistFinder.importLocalFile(onDisk.path(), store)),
                       sdist,
                       false))
-              .orElseGet(() -> named(onDisk.name()));
-      case WheelToVerify.ByRecipe byRecipe -> stated(byRecipe.recipe());
+              .orElseGet(() -> findByWheelName(onDisk.name()));
+      case WheelToVerify.ByRecipe byRecipe -> findByRecipe(byRecipe.recipe());
     };
   }
 
   /// The source distribution of a wheel, or the published wheel itself if its release has none.
-  public DistributionFile sdistOrWheel(WheelToVerify original) {
-    if (original instanceof WheelToVerify.Published wheel && wheel.source().isEmpty()) {
-      return file(wheel);
+  public DistributionFile findSdistOrWheel(WheelToVerify target) {
+    if (target instanceof WheelToVerify.Published wheel && wheel.source().isEmpty()) {
+      return findWheelFile(wheel);
     }
     try {
-      return find(original).sdist();
+      return findWheelAndSdist(target).sdist();
     } catch (AsamanException e) {
-      if (original instanceof WheelToVerify.OnDisk wheel
-          && e.problem() instanceof Problem.NotFound) {
-        return file(
+      if (target instanceof WheelToVerify.OnDisk wheel && e.problem() instanceof Problem.NotFound) {
+        return findWheelFile(
             new WheelToVerify.Published(
                 wheel.name().fileName(), wheel.digest().hash(), Optional.empty()));
       }
@@ -110,33 +110,36 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     }
   }
 
-  private Files listed(WheelToVerify.Published wheel) {
+  private WheelAndSdist findByHashes(WheelToVerify.Published wheel) {
     ProjectName name = wheel.release().name();
-    Hash source =
+    Hash sdistHash =
         Hash.sha256(
             wheel
                 .source()
                 .orElseThrow(() ->
                     AsamanException.notFound(Problem.NotFound.SDIST, index.describeLocations())));
-    List<DistributionFile> all = index.listFilesFromAllIndexes(name);
+    List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
-    VersionSpecifierSet pin =
+    VersionSpecifierSet specifier =
         VersionSpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
-    Predicate<DistributionFile> own = file -> file.version(name).filter(pin::contains).isPresent();
-    return new Files(
-        Optional.of(file(wheel)),
-        withHash(
-            all.stream()
-                .filter(file -> !file.isWheel() && file.mayHaveAnyHash(List.of(source)))
-                .filter(own)
+    Predicate<DistributionFile> belongsToRelease =
+        file -> file.version(name).filter(specifier::contains).isPresent();
+    return new WheelAndSdist(
+        Optional.of(findWheelFile(wheel)),
+        findFileWithHash(
+            projectFiles.stream()
+                .filter(file -> !file.isWheel() && file.mayHaveAnyHash(List.of(sdistHash)))
+                .filter(belongsToRelease)
                 .toList(),
-            source,
+            sdistHash,
             "source distribution"),
-        !all.stream().filter(own).allMatch(PublishedDistributionFetcher::isPure));
+        !projectFiles.stream()
+            .filter(belongsToRelease)
+            .allMatch(PublishedDistributionFetcher::isPure));
   }
 
-  public DistributionFile file(WheelToVerify.Published wheel) {
-    return withHash(
+  public DistributionFile findWheelFile(WheelToVerify.Published wheel) {
+    return findFileWithHash(
         index.listFilesFromAllIndexes(wheel.release().name()).stream()
             .filter(file -> file.filename().equals(wheel.filename()))
             .toList(),
@@ -145,7 +148,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   }
 
   /// Where an index states no hashes, only the content tells several files apart.
-  private DistributionFile withHash(List<DistributionFile> files, Hash hash, String what) {
+  private DistributionFile findFileWithHash(
+      List<DistributionFile> files, Hash hash, String fileDescription) {
     return files.stream()
         .filter(file -> file.hashes().contains(hash))
         .findFirst()
@@ -156,50 +160,52 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                     files.size() == 1
                         || index.download(file, List.of(), store).hash().equals(hash.hex()))
                 .findFirst())
-        .orElseThrow(() -> AsamanException.notFound(what, index.describeLocations()))
+        .orElseThrow(() -> AsamanException.notFound(fileDescription, index.describeLocations()))
         .withHash(hash);
   }
 
   /// The content of a published wheel.
-  public Digest fetch(WheelToVerify.Published wheel) {
+  public Digest download(WheelToVerify.Published wheel) {
     return store
         .findBySha256(wheel.sha256())
-        .orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
+        .orElseGet(() -> download(wheel.release().name(), findWheelFile(wheel)));
   }
 
   /// The SHA-256 of the hosted wheel of a file's name, if there is one.
-  public Optional<String> sha256(WheelName name) {
+  public Optional<String> findPublishedSha256(WheelName name) {
     return index.listFiles(name.name()).stream()
         .filter(file -> file.filename().equals(name.fileName()))
         .findFirst()
-        .map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
+        .map(file -> file.sha256().orElseGet(() -> download(name.name(), file).hash()));
   }
 
   /// The SHA-256 that a wheel on disk must have. Before its upload, that is its own.
-  public Optional<String> sha256(WheelToVerify.OnDisk wheel) {
-    return wheel.sdist().isPresent() ? Optional.of(wheel.digest().hash()) : sha256(wheel.name());
+  public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
+    return wheel.sdist().isPresent()
+        ? Optional.of(wheel.digest().hash())
+        : findPublishedSha256(wheel.name());
   }
 
   /// Who published a wheel; empty if the index does not list it.
-  public Optional<WheelPublisherIdentity> publisher(WheelName name) {
+  public Optional<WheelPublisherIdentity> findPublisher(WheelName name) {
     return index
         .findProject(name.name())
         .flatMap(project ->
             project.files().stream()
                 .filter(file -> file.filename().equals(name.fileName()))
                 .findFirst()
-                .map(file -> publisher(project, file)));
+                .map(file -> fetchPublisherIdentity(project, file)));
   }
 
   /// The published wheel with the same name and bytes; empty where the index cannot say so much.
-  public Optional<WheelToVerify.Published> published(WheelToVerify original) {
-    if (original instanceof WheelToVerify.Published published) {
+  public Optional<WheelToVerify.Published> findPublishedWheel(WheelToVerify target) {
+    if (target instanceof WheelToVerify.Published published) {
       return Optional.of(published);
     }
     try {
-      Files files = find(original);
+      WheelAndSdist files = findWheelAndSdist(target);
       String sha256 =
-          original instanceof WheelToVerify.OnDisk file
+          target instanceof WheelToVerify.OnDisk file
               ? file.digest().hash()
               : files.wheel().flatMap(DistributionFile::sha256).orElse("");
       return files
@@ -213,9 +219,9 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   }
 
   /// The hosted wheel of a file's name, if there is one, and the sdist of its release.
-  private Files named(WheelName name) {
+  private WheelAndSdist findByWheelName(WheelName name) {
     Release release = name.release();
-    List<DistributionFile> wheels = wheels(release);
+    List<DistributionFile> wheels = listWheels(release);
     Optional<DistributionFile> wheel =
         wheels.stream().filter(file -> file.filename().equals(name.fileName())).findFirst();
     try {
@@ -223,29 +229,32 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
           new SdistFinder(index)
               .findPinned(release.name(), release.version(), List.of())
               .getFirst();
-      boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
-      return new Files(wheel, sdist.file(), alsoNative);
+      boolean releaseHasNativeWheels = wheels.stream().anyMatch(file -> !isPure(file));
+      return new WheelAndSdist(wheel, sdist.file(), releaseHasNativeWheels);
     } catch (AsamanException e) {
-      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _, _)) {
-        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, where), e);
+      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String location, _, _)) {
+        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, location), e);
       }
       throw e;
     }
   }
 
   /// The wheel and the sdist that a recipe names.
-  private Files stated(RebuildRecipe recipe) {
-    List<DistributionFile> known = project(ProjectName.of(recipe.name())).files();
-    return new Files(
-        Optional.of(stated(recipe.wheel(), known)), stated(recipe.sdist(), known), false);
+  private WheelAndSdist findByRecipe(RebuildRecipe recipe) {
+    List<DistributionFile> indexFiles = fetchProjectPage(ProjectName.of(recipe.name())).files();
+    return new WheelAndSdist(
+        Optional.of(requireOnIndex(recipe.wheel(), indexFiles)),
+        requireOnIndex(recipe.sdist(), indexFiles),
+        false);
   }
 
   /// Refuses a file that no index has: nothing shows that it is the project's.
-  private static DistributionFile stated(
-      RebuildRecipe.ListedFile file, List<DistributionFile> known) {
+  private static DistributionFile requireOnIndex(
+      RebuildRecipe.PublishedFile file, List<DistributionFile> indexFiles) {
     Hash hash = Hash.sha256(file.sha256());
-    if (known.stream()
-        .noneMatch(one -> one.filename().equals(file.filename()) && one.hashes().contains(hash))) {
+    if (indexFiles.stream()
+        .noneMatch(indexFile ->
+            indexFile.filename().equals(file.filename()) && indexFile.hashes().contains(hash))) {
       throw new AsamanException(
           new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
     }
@@ -253,7 +262,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return new DistributionFile(file.filename(), url, List.of(hash));
   }
 
-  private IndexProjectPage project(ProjectName name) {
+  private IndexProjectPage fetchProjectPage(ProjectName name) {
     index.requireNotQuarantined(name);
     return index
         .findProject(name)
@@ -264,15 +273,16 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                 Hint.of("check its name and which index is configured")));
   }
 
-  private List<DistributionFile> wheels(Release release) {
+  private List<DistributionFile> listWheels(Release release) {
     List<DistributionFile> wheels =
-        project(release.name()).files().stream()
-            .filter(file -> name(file).map(WheelName::release).filter(release::equals).isPresent())
+        fetchProjectPage(release.name()).files().stream()
+            .filter(file ->
+                parseWheelName(file).map(WheelName::release).filter(release::equals).isPresent())
             .toList();
-    Map<String, DistributionFile> known = new HashMap<>();
+    Map<String, DistributionFile> wheelsByName = new HashMap<>();
     for (DistributionFile wheel : wheels) {
-      DistributionFile other = known.putIfAbsent(wheel.filename(), wheel);
-      if (other != null && !other.hashes().equals(wheel.hashes())) {
+      DistributionFile duplicate = wheelsByName.putIfAbsent(wheel.filename(), wheel);
+      if (duplicate != null && !duplicate.hashes().equals(wheel.hashes())) {
         throw AsamanException.badWheel(
             wheel.filename(), "is listed twice, with different hashes; do not install it");
       }
@@ -281,32 +291,34 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   }
 
   /// Empty for what is no wheel.
-  private static Optional<WheelName> name(DistributionFile file) {
+  private static Optional<WheelName> parseWheelName(DistributionFile file) {
     return WheelName.tryParse(file.filename());
   }
 
   static boolean isPure(DistributionFile file) {
-    return name(file).stream()
+    return parseWheelName(file).stream()
         .flatMap(name -> name.tags().stream())
         .allMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"));
   }
 
   /// The content of a hosted wheel, fetched once and checked against the index's hash.
-  public Digest fetch(ProjectName project, DistributionFile wheel) {
+  public Digest download(ProjectName project, DistributionFile wheel) {
     return index.downloadPinned(project, wheel, store);
   }
 
-  private WheelPublisherIdentity publisher(IndexProjectPage project, DistributionFile file) {
-    String name = index.fetchPublisher(file).orElse("");
-    Instant uploaded = file.uploadTime().orElse(Instant.MAX);
-    String before =
+  private WheelPublisherIdentity fetchPublisherIdentity(
+      IndexProjectPage project, DistributionFile file) {
+    String publisherName = index.fetchPublisher(file).orElse("");
+    Instant uploadTime = file.uploadTime().orElse(Instant.MAX);
+    String previousPublisher =
         project.files().stream()
-            .filter(one -> one.uploadTime().filter(uploaded::isAfter).isPresent())
-            .filter(one -> !one.version(project.name()).equals(file.version(project.name())))
-            .max(Comparator.comparing(one -> one.uploadTime().orElseThrow()))
+            .filter(indexFile -> indexFile.uploadTime().filter(uploadTime::isAfter).isPresent())
+            .filter(indexFile ->
+                !indexFile.version(project.name()).equals(file.version(project.name())))
+            .max(Comparator.comparing(indexFile -> indexFile.uploadTime().orElseThrow()))
             .flatMap(index::fetchPublisher)
-            .filter(other -> !other.equals(name))
+            .filter(otherPublisher -> !otherPublisher.equals(publisherName))
             .orElse("");
-    return new WheelPublisherIdentity(name, before);
+    return new WheelPublisherIdentity(publisherName, previousPublisher);
   }
 }

@@ -28,11 +28,11 @@ import org.asaman.proof.model.WheelVerificationResult;
 public record SkippedRequirementCollector(
     List<InterpreterFilteredRequirements> inputs,
     PythonInterpreter python,
-    PublishedDistributionFetcher hosted,
+    PublishedDistributionFetcher fetcher,
     ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
-  static void requireContent(List<InterpreterFilteredRequirements> inputs) {
-    if (lackContent(inputs)) {
+  static void requireNonEmptyInputs(List<InterpreterFilteredRequirements> inputs) {
+    if (areUnexpectedlyEmpty(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
           "lists no package, so there is nothing to verify",
@@ -41,7 +41,7 @@ public record SkippedRequirementCollector(
   }
 
   /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
-  private static boolean lackContent(List<InterpreterFilteredRequirements> inputs) {
+  private static boolean areUnexpectedlyEmpty(List<InterpreterFilteredRequirements> inputs) {
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
@@ -52,7 +52,7 @@ public record SkippedRequirementCollector(
   }
 
   /// Unlike a lock, a requirements file need not list what these projects depend on.
-  private List<String> ownProjects() {
+  private List<String> listWorkspaceProjects() {
     return inputs.stream()
         .filter(input -> !DependencyFileReader.isLock(input.path()))
         .flatMap(input -> input.file().lines().stream())
@@ -64,103 +64,112 @@ public record SkippedRequirementCollector(
 
   /// Also warns of skipped groups and of dependencies that are not listed.
   ///
-  /// @param wheels what was left out of the releases that were verified
-  public VerificationCoverage report(
-      List<WheelVerificationResult> results, List<VerificationCoverage.LeftOut> wheels) {
+  /// @param skippedFiles what was left out of the releases that were verified
+  public VerificationCoverage reportCoverage(
+      List<WheelVerificationResult> results, List<VerificationCoverage.SkippedItem> skippedFiles) {
     List<DistributionFileId> artifacts =
         results.stream().map(WheelVerificationResult::artifact).toList();
-    Set<VerificationCoverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
-    warnOfHashes(leftOut);
-    Set<String> groups = new TreeSet<>();
+    Set<VerificationCoverage.SkippedItem> skippedEntries = new LinkedHashSet<>(skippedFiles);
+    warnOfUnmatchedHashes(skippedEntries);
+    Set<String> skippedGroups = new TreeSet<>();
     for (InterpreterFilteredRequirements input : inputs) {
-      SkippedDependencyReport omitted = input.omissions();
-      leftOut.addAll(entries(VerificationCoverage.Reason.MARKER, omitted.byMarker()));
-      leftOut.addAll(entries(VerificationCoverage.Reason.GROUP, omitted.byGroup()));
-      leftOut.addAll(entries(VerificationCoverage.Reason.EXTRA, omitted.byExtra()));
-      groups.addAll(omitted.unselectedGroups());
-      if (!omitted.unselectedGroups().isEmpty()) {
-        warnOfGroups(input.path(), omitted);
+      SkippedDependencyReport omissions = input.omissions();
+      skippedEntries.addAll(
+          toSkippedEntries(VerificationCoverage.SkipReason.MARKER, omissions.byMarker()));
+      skippedEntries.addAll(
+          toSkippedEntries(VerificationCoverage.SkipReason.GROUP, omissions.byGroup()));
+      skippedEntries.addAll(
+          toSkippedEntries(VerificationCoverage.SkipReason.EXTRA, omissions.byExtra()));
+      skippedGroups.addAll(omissions.unselectedGroups());
+      if (!omissions.unselectedGroups().isEmpty()) {
+        warnOfSkippedGroups(input.path(), omissions);
       }
     }
-    leftOut.addAll(entries(VerificationCoverage.Reason.UNLISTED, unlisted(artifacts)));
-    Set<String> verified =
-        artifacts.stream().map(DistributionFileId::subject).collect(Collectors.toSet());
-    leftOut.removeIf(one -> verified.contains(one.name()));
-    wheels.stream()
-        .filter(one -> one.reason() == VerificationCoverage.Reason.UNCHANGED)
-        .forEach(one ->
-            leftOut.remove(
-                new VerificationCoverage.LeftOut(VerificationCoverage.Reason.MARKER, one.name())));
-    List<String> own = ownProjects();
-    boolean nothingElse =
+    skippedEntries.addAll(
+        toSkippedEntries(
+            VerificationCoverage.SkipReason.UNLISTED, reportUnlistedDependencies(artifacts)));
+    Set<String> verifiedNames =
+        artifacts.stream().map(DistributionFileId::displayName).collect(Collectors.toSet());
+    skippedEntries.removeIf(entry -> verifiedNames.contains(entry.name()));
+    skippedFiles.stream()
+        .filter(entry -> entry.reason() == VerificationCoverage.SkipReason.UNCHANGED)
+        .forEach(entry ->
+            skippedEntries.remove(
+                new VerificationCoverage.SkippedItem(
+                    VerificationCoverage.SkipReason.MARKER, entry.name())));
+    List<String> workspaceProjects = listWorkspaceProjects();
+    boolean hasNoDependencies =
         results.isEmpty()
-            && leftOut.isEmpty()
+            && skippedEntries.isEmpty()
             && inputs.stream().allMatch(input -> input.lines().isEmpty());
-    boolean resolved =
-        own.isEmpty()
+    boolean isFullyResolved =
+        workspaceProjects.isEmpty()
             || inputs.stream()
                 .filter(input -> !DependencyFileReader.isLock(input.path()))
                 .flatMap(input -> input.file().files().stream())
                 .anyMatch(RequirementsReader::isGeneratedByResolver);
-    if (nothingElse && !resolved) {
+    if (hasNoDependencies && !isFullyResolved) {
       listener.warn(
           "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile");
     }
-    leftOut.addAll(entries(VerificationCoverage.Reason.OWN_PROJECT, own));
+    skippedEntries.addAll(
+        toSkippedEntries(VerificationCoverage.SkipReason.OWN_PROJECT, workspaceProjects));
     return new VerificationCoverage(
         Optional.of(python.version()),
-        List.copyOf(leftOut),
-        List.copyOf(groups),
-        nothingElse && resolved && !lackContent(inputs));
+        List.copyOf(skippedEntries),
+        List.copyOf(skippedGroups),
+        hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs));
   }
 
-  private static List<VerificationCoverage.LeftOut> entries(
-      VerificationCoverage.Reason reason, List<String> names) {
-    return names.stream().map(name -> new VerificationCoverage.LeftOut(reason, name)).toList();
+  private static List<VerificationCoverage.SkippedItem> toSkippedEntries(
+      VerificationCoverage.SkipReason reason, List<String> names) {
+    return names.stream().map(name -> new VerificationCoverage.SkippedItem(reason, name)).toList();
   }
 
-  private void warnOfHashes(Set<VerificationCoverage.LeftOut> leftOut) {
-    List<VerificationCoverage.LeftOut> hashes =
-        leftOut.stream().filter(one -> one.reason() == VerificationCoverage.Reason.HASH).toList();
+  private void warnOfUnmatchedHashes(Set<VerificationCoverage.SkippedItem> skippedEntries) {
+    List<VerificationCoverage.SkippedItem> hashes =
+        skippedEntries.stream()
+            .filter(entry -> entry.reason() == VerificationCoverage.SkipReason.HASH)
+            .toList();
     if (!hashes.isEmpty()) {
       listener.warn(
           "hashes not in any configured index, and so not verified: "
               + hashes.getFirst().name()
-              + ResultAndFindingFormatter.andMore(hashes.size() - 1)
+              + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1)
               + "; if you also install from another index, add it with --extra-index-url");
     }
   }
 
-  private void warnOfGroups(Path file, SkippedDependencyReport omitted) {
-    String synced =
-        omitted.uvDefaultGroups().isEmpty()
+  private void warnOfSkippedGroups(Path file, SkippedDependencyReport omissions) {
+    String uvDefaultsNote =
+        omissions.uvDefaultGroups().isEmpty()
             ? ""
-            : " (uv sync installs " + String.join(", ", omitted.uvDefaultGroups()) + ")";
+            : " (uv sync installs " + String.join(", ", omissions.uvDefaultGroups()) + ")";
     listener.warn(
         "%s: dependency groups not verified: %s%s; add --all-groups"
-            .formatted(file, String.join(", ", omitted.unselectedGroups()), synced));
+            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaultsNote));
   }
 
-  private List<String> unlisted(List<DistributionFileId> artifacts) {
+  private List<String> reportUnlistedDependencies(List<DistributionFileId> artifacts) {
     List<RequirementLine> lines =
         inputs.stream()
             .filter(input -> !DependencyFileReader.isLock(input.path()))
             .flatMap(input -> input.lines().stream())
             .toList();
-    SortedMap<ProjectName, ProjectName> unlisted =
-        new UnlistedDependencyFinder(hosted, python.markers(), listener).find(lines, artifacts);
-    List<String> own = ownProjects();
-    unlisted.keySet().removeIf(name -> own.contains(name.value()));
-    if (!unlisted.isEmpty()) {
+    SortedMap<ProjectName, ProjectName> dependentsByUnlistedName =
+        new UnlistedDependencyFinder(fetcher, python.markers(), listener).find(lines, artifacts);
+    List<String> workspaceProjects = listWorkspaceProjects();
+    dependentsByUnlistedName.keySet().removeIf(name -> workspaceProjects.contains(name.value()));
+    if (!dependentsByUnlistedName.isEmpty()) {
       String names =
-          unlisted.entrySet().stream()
-              .map(one -> one.getKey() + " (for " + one.getValue() + ")")
+          dependentsByUnlistedName.entrySet().stream()
+              .map(entry -> entry.getKey() + " (for " + entry.getValue() + ")")
               .collect(Collectors.joining(", "));
       listener.warn(
           "dependencies not listed, and so not verified: "
               + names
               + "; list them all with uv pip compile or pip-compile");
     }
-    return unlisted.keySet().stream().map(ProjectName::value).toList();
+    return dependentsByUnlistedName.keySet().stream().map(ProjectName::value).toList();
   }
 }

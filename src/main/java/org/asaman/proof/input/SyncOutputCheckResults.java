@@ -7,8 +7,9 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// What `asaman verify wheels` found in the output folders of synced projects.
 ///
 /// @param wheels those that the policy still has to judge
-/// @param faults a failing result for each generated file that is missing, outdated or not planned
+/// @param fileFailures a failing result for each generated file that is missing, outdated or not
+///   planned
 public record SyncOutputCheckResults(
     List<SyncedWheelsToVerify> wheels,
-    List<WheelVerificationResult> faults,
+    List<WheelVerificationResult> fileFailures,
     VerificationCoverage coverage) {}

@@ -17,25 +17,27 @@ import org.asaman.proof.stress.WheelReproducibilityResult;
 public record SyncedWheelsToVerify(
     BuildRequest request,
     InterpreterFilteredRequirements input,
-    List<Own> built,
-    List<Published> published) {
+    List<LocallyBuiltWheel> builtWheels,
+    List<OnlyBinaryWheel> publishedWheels) {
   /// A wheel that the project builds.
   ///
-  /// @param verdict how it compares with its rebuild; empty if none has run yet
+  /// @param rebuildResult how it compares with its rebuild; empty if none has run yet
   /// @param hint what the user should do if somebody has changed the wheel
-  public record Own(
-      WheelRebuildRequest build, Optional<WheelReproducibilityResult> verdict, Hint hint) {}
+  public record LocallyBuiltWheel(
+      WheelRebuildRequest rebuildRequest,
+      Optional<WheelReproducibilityResult> rebuildResult,
+      Hint hint) {}
 
   /// A wheel that `only-binary` takes.
   ///
-  /// @param stated whether the settings name it, and not asaman's lock alone
-  /// @param rebuilds false if it is compiled for another processor than the builder's. Then only
+  /// @param isNamedInSettings whether the settings name it, and not asaman's lock alone
+  /// @param canRebuild false if it is compiled for another processor than the builder's. Then only
   ///   its files are compared
-  public record Published(
+  public record OnlyBinaryWheel(
       RequirementLine line,
       Path file,
       WheelName name,
       String sha256,
-      boolean stated,
-      boolean rebuilds) {}
+      boolean isNamedInSettings,
+      boolean canRebuild) {}
 }

@@ -25,7 +25,7 @@ public record UnavailableDistributionFile(
     return !filename.endsWith(".whl") || WheelName.tryParse(filename).isPresent();
   }
 
-  public WheelVerificationResult resultOf(Release release) {
+  public WheelVerificationResult toUnknownResult(Release release) {
     Hash hash = hashes.getFirst();
     DistributionFileId artifact =
         new DistributionFileId(
@@ -36,7 +36,7 @@ public record UnavailableDistributionFile(
     List<String> remarks =
         Stream.concat(
                 Stream.of(describe()),
-                hashes.stream().skip(1).map(other -> "also missing: " + other))
+                hashes.stream().skip(1).map(otherHash -> "also missing: " + otherHash))
             .toList();
     return WheelVerificationResult.of(
         artifact,
@@ -56,14 +56,14 @@ public record UnavailableDistributionFile(
     if (!isValidName(filename)) {
       return filename + ": has an invalid name, but some installers take it";
     }
-    String what =
+    String fileDescription =
         filename.isEmpty()
             ? "a file with "
                 + hashes.getFirst()
-                + ResultAndFindingFormatter.andMore(hashes.size() - 1)
+                + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1)
             : filename;
     return "no configured index has "
-        + what
+        + fileDescription
         + origin
             .map(index ->
                 " as locked; it comes from "

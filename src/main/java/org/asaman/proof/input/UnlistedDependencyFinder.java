@@ -24,96 +24,103 @@ import org.asaman.proof.model.DistributionFileId;
 
 /// Finds what wheels need and their requirements files do not list. pip installs it all the same.
 public record UnlistedDependencyFinder(
-    PublishedDistributionFetcher hosted, Map<String, String> markers, ProgressListener listener) {
+    PublishedDistributionFetcher fetcher, Map<String, String> markers, ProgressListener listener) {
   /// Most requirements have this form, and need no parsing.
-  private static final Pattern OF_EXTRA = Pattern.compile("[^;@]++; ?extra == ['\"][\\w.-]++['\"]");
+  private static final Pattern EXTRA_ONLY_REQUIREMENT =
+      Pattern.compile("[^;@]++; ?extra == ['\"][\\w.-]++['\"]");
 
-  private record Wanted(ProjectName name, Set<String> extras) {}
+  private record ProjectWithExtras(ProjectName name, Set<String> extras) {}
 
   /// Each such project, with one that needs it.
   SortedMap<ProjectName, ProjectName> find(
       List<RequirementLine> lines, List<DistributionFileId> artifacts) {
-    Map<String, List<DistributionFileId>> byName =
-        artifacts.stream().collect(Collectors.groupingBy(one -> ProjectName.normalize(one.name())));
-    Set<ProjectName> listed = new HashSet<>();
-    Deque<Wanted> open = new ArrayDeque<>();
+    Map<String, List<DistributionFileId>> artifactsByProject =
+        artifacts.stream()
+            .collect(Collectors.groupingBy(artifact -> ProjectName.normalize(artifact.name())));
+    Set<ProjectName> listedProjects = new HashSet<>();
+    Deque<ProjectWithExtras> queue = new ArrayDeque<>();
     for (RequirementLine line : lines) {
       line.target()
           .name()
           .ifPresent(name -> {
-            listed.add(name);
-            open.add(new Wanted(name, line.target().extras()));
+            listedProjects.add(name);
+            queue.add(new ProjectWithExtras(name, line.target().extras()));
           });
     }
     // With hashes, pip refuses what is not listed, and a cached run must need no index.
-    boolean download = lines.stream().allMatch(line -> line.hashes().isEmpty());
-    SortedMap<ProjectName, ProjectName> unlisted = new TreeMap<>();
-    Set<Wanted> seen = new HashSet<>(open);
-    while (!open.isEmpty()) {
-      Wanted wanted = open.remove();
-      List<Requirement> needs =
-          byName.getOrDefault(wanted.name().value(), List.of()).stream()
-              .flatMap(wheel -> needs(wheel, wanted.extras(), download).stream())
+    boolean mayDownload = lines.stream().allMatch(line -> line.hashes().isEmpty());
+    SortedMap<ProjectName, ProjectName> dependentsByUnlistedName = new TreeMap<>();
+    Set<ProjectWithExtras> seen = new HashSet<>(queue);
+    while (!queue.isEmpty()) {
+      ProjectWithExtras project = queue.remove();
+      List<Requirement> requirements =
+          artifactsByProject.getOrDefault(project.name().value(), List.of()).stream()
+              .flatMap(wheel -> readRequirements(wheel, project.extras(), mayDownload).stream())
               .toList();
-      for (Requirement need : needs) {
-        Wanted next = new Wanted(need.name(), need.extras());
-        if (!listed.contains(need.name()) && !byName.containsKey(need.name().value())) {
-          unlisted.putIfAbsent(need.name(), wanted.name());
-        } else if (seen.add(next)) {
-          open.add(next);
+      for (Requirement requirement : requirements) {
+        ProjectWithExtras dependency =
+            new ProjectWithExtras(requirement.name(), requirement.extras());
+        if (!listedProjects.contains(requirement.name())
+            && !artifactsByProject.containsKey(requirement.name().value())) {
+          dependentsByUnlistedName.putIfAbsent(requirement.name(), project.name());
+        } else if (seen.add(dependency)) {
+          queue.add(dependency);
         }
       }
     }
-    return unlisted;
+    return dependentsByUnlistedName;
   }
 
-  private List<Requirement> needs(DistributionFileId wheel, Set<String> extras, boolean download) {
-    if (wheel.sha256().isEmpty() || wheel.wheel().isEmpty()) {
+  private List<Requirement> readRequirements(
+      DistributionFileId wheel, Set<String> extras, boolean mayDownload) {
+    if (wheel.sha256().isEmpty() || wheel.wheelName().isEmpty()) {
       return List.of();
     }
     try {
-      return requiresDist(wheel, download)
+      return readRequiresDist(wheel, mayDownload)
           .lines()
-          .filter(line -> !extras.isEmpty() || !OF_EXTRA.matcher(line).matches())
+          .filter(line -> !extras.isEmpty() || !EXTRA_ONLY_REQUIREMENT.matcher(line).matches())
           .map(Requirement::parse)
-          .filter(need -> need.appliesTo(markers, extras))
+          .filter(requirement -> requirement.appliesTo(markers, extras))
           .toList();
     } catch (AsamanException | IllegalArgumentException _) {
       listener.warn(
-          "cannot read the dependencies of " + wheel.subject() + "; check that you list them all");
+          "cannot read the dependencies of "
+              + wheel.displayName()
+              + "; check that you list them all");
       return List.of();
     }
   }
 
   /// One requirement on each line. It is cached, so that later runs open no wheel.
-  private String requiresDist(DistributionFileId wheel, boolean download) {
-    DiskCacheStore store = hosted.store();
-    Optional<String> known = store.findText(key(wheel.sha256()));
-    if (known.isPresent()) {
-      return known.get();
+  private String readRequiresDist(DistributionFileId wheel, boolean mayDownload) {
+    DiskCacheStore store = fetcher.store();
+    Optional<String> cachedText = store.findText(cacheKey(wheel.sha256()));
+    if (cachedText.isPresent()) {
+      return cachedText.get();
     }
-    if (!download && store.findBySha256(wheel.sha256()).isEmpty()) {
+    if (!mayDownload && store.findBySha256(wheel.sha256()).isEmpty()) {
       return "";
     }
-    Digest content =
-        hosted.fetch(
+    Digest wheelDigest =
+        fetcher.download(
             new WheelToVerify.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
-    return remember(
-        store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(content)));
+    return cacheRequiresDist(
+        store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(wheelDigest)));
   }
 
-  private static Digest key(String sha256) {
+  private static Digest cacheKey(String sha256) {
     return Digest.ofUtf8("Requires-Dist of " + sha256);
   }
 
   /// Keeps what a wheel requires, for those who have it open anyway.
-  public static String remember(
+  public static String cacheRequiresDist(
       DiskCacheStore store, String sha256, PackageMetadataHeaders metadata) {
     String text =
         metadata.values("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
-    store.putValue(key(sha256), text);
+    store.putValue(cacheKey(sha256), text);
     return text;
   }
 }

@@ -17,32 +17,33 @@ import org.asaman.formats.requirements.Release;
 /// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
 /// has that release.
 record UnpublishedWheelSdistFinder(PackageIndexClient index, DiskCacheStore store) {
-  WheelToVerify.OnDisk withSource(WheelToVerify.OnDisk wheel) {
+  WheelToVerify.OnDisk attachLocalSdist(WheelToVerify.OnDisk wheel) {
     Release release = wheel.release();
-    Predicate<DistributionFile> own =
+    Predicate<DistributionFile> belongsToRelease =
         file -> file.version(release.name()).filter(release.version()::equals).isPresent();
-    Path folder = wheel.path().toAbsolutePath().resolveSibling("");
-    return ProjectDependencyFiles.glob(folder, "*.tar.gz").stream()
-        .filter(file -> own.test(DistributionFile.of(file.toUri())))
+    Path directory = wheel.path().toAbsolutePath().resolveSibling("");
+    return ProjectDependencyFiles.glob(directory, "*.tar.gz").stream()
+        .filter(file -> belongsToRelease.test(DistributionFile.of(file.toUri())))
         .findFirst()
-        .filter(_ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(own))
+        .filter(
+            _ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(belongsToRelease))
         .map(sdist -> {
-          UnixFileOwnership.requireTrusted(sdist, folder);
+          UnixFileOwnership.requireTrusted(sdist, directory);
           return new WheelToVerify.OnDisk(
-              wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
+              wheel.path(), wheel.name(), Optional.of(importLocalFile(sdist, store)));
         })
         .orElse(wheel);
   }
 
   /// Describes a file as an index would.
-  static DistributionFile listed(Path file, DiskCacheStore store) {
-    Digest content = store.putFile(file);
-    store.indexBySha256(content);
+  static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
+    Digest digest = store.putFile(file);
+    store.indexBySha256(digest);
     return new DistributionFile(
         String.valueOf(file.getFileName()),
         file.toUri(),
-        List.of(Hash.sha256(content.hash())),
+        List.of(Hash.sha256(digest.hash())),
         Optional.empty(),
-        OptionalLong.of(content.size()));
+        OptionalLong.of(digest.size()));
   }
 }

@@ -28,52 +28,53 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// What the user asks to verify. [VerifyTargetsParser] creates it from the command line, and
 /// [VerifyTargetsResolver] returns a copy with the packages that the files list.
 ///
-/// @param files locks and requirements files
-/// @param pipes the files whose content came from a pipe
-/// @param folders the folders that were searched for files or wheels
-/// @param newest projects that were named without a version
+/// @param dependencyFiles locks and requirements files
+/// @param pipedFiles the files whose content came from a pipe
+/// @param directories the folders that were searched for files or wheels
+/// @param unversionedProjects projects that were named without a version
 /// @param dependencies releases of an index
-/// @param originals wheel files and recipes
-/// @param recorded wheels with their build records
-/// @param unknown results for what no index publishes
-/// @param leftOut the user's own projects in virtual environments, and unchanged packages
+/// @param wheelsAndRecipes wheel files and recipes
+/// @param wheelsWithRecords wheels with their build records
+/// @param unverifiableResults results for what no index publishes
+/// @param skippedPackages the user's own projects in virtual environments, and unchanged packages
 public record VerifyTargets(
-    List<Path> files,
-    List<Path> pipes,
-    List<Path> folders,
-    List<ProjectName> newest,
+    List<Path> dependencyFiles,
+    List<Path> pipedFiles,
+    List<Path> directories,
+    List<ProjectName> unversionedProjects,
     List<DependencyToVerify> dependencies,
-    List<WheelToVerify> originals,
-    List<WheelWithBuildRecord> recorded,
+    List<WheelToVerify> wheelsAndRecipes,
+    List<WheelWithBuildRecord> wheelsWithRecords,
     List<VirtualEnvironment> environments,
-    List<WheelVerificationResult> unknown,
-    List<VerificationCoverage.LeftOut> leftOut,
+    List<WheelVerificationResult> unverifiableResults,
+    List<VerificationCoverage.SkippedItem> skippedPackages,
     Optional<BaselineRevision> baseline,
-    Resolution resolution) {
+    ResolvedInputs resolvedInputs) {
 
   /// What reading the lock and requirements files revealed.
   ///
-  /// @param behindMarkers the releases that only other systems or Pythons install
-  /// @param noBinary the projects that the installer builds from source, because of `no-binary`
-  /// @param listed the lines of each file, by project name
+  /// @param otherPlatformReleases the releases that only other systems or Pythons install
+  /// @param noBinaryProjects the projects that the installer builds from source, because of
+  ///   `no-binary`
+  /// @param requirementsByFile the lines of each file, by project name
   /// @param readFiles the absolute paths of all files that were read, with their includes
-  public record Resolution(
-      Set<Release> behindMarkers,
-      Set<ProjectName> noBinary,
-      Map<Path, Map<String, List<RequirementLine>>> listed,
+  public record ResolvedInputs(
+      Set<Release> otherPlatformReleases,
+      Set<ProjectName> noBinaryProjects,
+      Map<Path, Map<String, List<RequirementLine>>> requirementsByFile,
       Set<Path> readFiles,
-      Optional<BaselineLockFileDiff> diff) {
-    static final Resolution NONE =
-        new Resolution(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
+      Optional<BaselineLockFileDiff> baselineDiff) {
+    static final ResolvedInputs NONE =
+        new ResolvedInputs(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
 
-    public Resolution {
-      behindMarkers = Set.copyOf(behindMarkers);
-      noBinary = Set.copyOf(noBinary);
-      listed = copyOf(listed, byName -> copyOf(byName, List::copyOf));
+    public ResolvedInputs {
+      otherPlatformReleases = Set.copyOf(otherPlatformReleases);
+      noBinaryProjects = Set.copyOf(noBinaryProjects);
+      requirementsByFile = deepCopy(requirementsByFile, byName -> deepCopy(byName, List::copyOf));
       readFiles = Set.copyOf(readFiles);
     }
 
-    private static <K, V> Map<K, V> copyOf(Map<K, V> map, UnaryOperator<V> copier) {
+    private static <K, V> Map<K, V> deepCopy(Map<K, V> map, UnaryOperator<V> copier) {
       return map.entrySet().stream()
           .collect(
               Collectors.toUnmodifiableMap(
@@ -82,94 +83,97 @@ public record VerifyTargets(
   }
 
   public VerifyTargets {
-    files = List.copyOf(files);
-    pipes = List.copyOf(pipes);
-    folders = List.copyOf(folders);
-    newest = List.copyOf(newest);
+    dependencyFiles = List.copyOf(dependencyFiles);
+    pipedFiles = List.copyOf(pipedFiles);
+    directories = List.copyOf(directories);
+    unversionedProjects = List.copyOf(unversionedProjects);
     dependencies = List.copyOf(dependencies);
-    originals = List.copyOf(originals);
-    recorded = List.copyOf(recorded);
+    wheelsAndRecipes = List.copyOf(wheelsAndRecipes);
+    wheelsWithRecords = List.copyOf(wheelsWithRecords);
     environments = List.copyOf(environments);
-    unknown = List.copyOf(unknown);
-    leftOut = List.copyOf(leftOut);
+    unverifiableResults = List.copyOf(unverifiableResults);
+    skippedPackages = List.copyOf(skippedPackages);
   }
 
   /// Whether any of it must be looked up in an index.
-  public boolean hasPublished() {
-    return !Stream.of(files, newest, dependencies, originals, environments).allMatch(List::isEmpty);
+  public boolean needsIndex() {
+    return !Stream.of(
+            dependencyFiles, unversionedProjects, dependencies, wheelsAndRecipes, environments)
+        .allMatch(List::isEmpty);
   }
 
   /// Returns a copy that limits the files' dependencies to what is new.
-  public VerifyTargets since(BaselineRevision earlier) {
+  public VerifyTargets withBaseline(BaselineRevision newBaseline) {
     return new VerifyTargets(
-        files,
-        pipes,
-        folders,
-        newest,
+        dependencyFiles,
+        pipedFiles,
+        directories,
+        unversionedProjects,
         dependencies,
-        originals,
-        recorded,
+        wheelsAndRecipes,
+        wheelsWithRecords,
         environments,
-        unknown,
-        leftOut,
-        Optional.of(earlier),
-        resolution);
+        unverifiableResults,
+        skippedPackages,
+        Optional.of(newBaseline),
+        resolvedInputs);
   }
 
   /// Returns a copy with one more wheel, which was found in a folder on this machine.
   public VerifyTargets withWheel(Path path) {
-    List<WheelToVerify> newOriginals = new ArrayList<>(originals);
-    List<WheelWithBuildRecord> newRecorded = new ArrayList<>(recorded);
-    VerifyTargetsParser.addWheel(path, /* named= */ false, newOriginals, newRecorded);
+    List<WheelToVerify> newWheelsAndRecipes = new ArrayList<>(wheelsAndRecipes);
+    List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
+    VerifyTargetsParser.addWheel(
+        path, /* isExplicitlyNamed= */ false, newWheelsAndRecipes, newWheelsWithRecords);
     return new VerifyTargets(
-        files,
-        pipes,
-        folders,
-        newest,
+        dependencyFiles,
+        pipedFiles,
+        directories,
+        unversionedProjects,
         dependencies,
-        newOriginals,
-        newRecorded,
+        newWheelsAndRecipes,
+        newWheelsWithRecords,
         environments,
-        unknown,
-        leftOut,
+        unverifiableResults,
+        skippedPackages,
         baseline,
-        resolution);
+        resolvedInputs);
   }
 
-  public VerifyTargets without(WheelToVerify wheel) {
-    List<WheelToVerify> remaining = new ArrayList<>(originals);
+  public VerifyTargets withoutWheel(WheelToVerify wheel) {
+    List<WheelToVerify> remaining = new ArrayList<>(wheelsAndRecipes);
     remaining.remove(wheel);
     return new VerifyTargets(
-        files,
-        pipes,
-        folders,
-        newest,
+        dependencyFiles,
+        pipedFiles,
+        directories,
+        unversionedProjects,
         dependencies,
         remaining,
-        recorded,
+        wheelsWithRecords,
         environments,
-        unknown,
-        leftOut,
+        unverifiableResults,
+        skippedPackages,
         baseline,
-        resolution);
+        resolvedInputs);
   }
 
   /// Whether something that shares the settings, and that this run did not read, may install a
   /// package. The targets must be resolved.
   ///
-  /// @param settings a path beside them
-  public Predicate<ProjectName> mayBeElsewhere(Path settings) {
-    if (files.isEmpty() || !pipes.isEmpty()) {
+  /// @param settingsLookupPath a path beside them
+  public Predicate<ProjectName> mayBeListedInUnreadFiles(Path settingsLookupPath) {
+    if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;
     }
-    Path folder = settings.resolveSibling("");
-    String unread =
+    Path directory = settingsLookupPath.resolveSibling("");
+    String unreadFilesText =
         Stream.of(
-                ProjectDependencyFiles.glob(folder, "*.{txt,in,lock}"),
-                ProjectDependencyFiles.glob(folder, "pylock*.toml"),
-                ProjectDependencyFiles.listRequirementsFolder(folder))
+                ProjectDependencyFiles.glob(directory, "*.{txt,in,lock}"),
+                ProjectDependencyFiles.glob(directory, "pylock*.toml"),
+                ProjectDependencyFiles.listRequirementsFolder(directory))
             .flatMap(List::stream)
-            .filter(file -> !resolution.readFiles().contains(file.toAbsolutePath().normalize()))
+            .filter(file -> !resolvedInputs.readFiles().contains(file.toAbsolutePath().normalize()))
             .map(file ->
                 ProjectDependencyFiles.readPrefix(file, 64 << 20)
                     .toLowerCase(Locale.ROOT)
@@ -177,53 +181,53 @@ public record VerifyTargets(
             .collect(Collectors.joining("\n"));
     return name ->
         Pattern.compile("(?<![\\w-])" + Pattern.quote(name.value()) + "(?![\\w-])")
-            .matcher(unread)
+            .matcher(unreadFilesText)
             .find();
   }
 
-  /// Whether one of the [#files] lists a release. The targets must be resolved.
-  public boolean lists(Path file, DistributionFileId wheel) {
-    return Objects.requireNonNull(resolution.listed().get(file))
-        .getOrDefault(wheel.project(), List.of())
+  /// Whether one of the [#dependencyFiles] lists a release. The targets must be resolved.
+  public boolean listsRelease(Path file, DistributionFileId wheel) {
+    return Objects.requireNonNull(resolvedInputs.requirementsByFile().get(file))
+        .getOrDefault(wheel.normalizedName(), List.of())
         .stream()
         .anyMatch(line ->
             DependencyToVerify.of(line)
-                .flatMap(pin ->
+                .flatMap(dependency ->
                     wheel
                         .release()
-                        .map(own ->
-                            VersionSpecifierSet.pinnedTo(pin.release().version())
-                                .contains(own.version())))
+                        .map(wheelRelease ->
+                            VersionSpecifierSet.pinnedTo(dependency.release().version())
+                                .contains(wheelRelease.version())))
                 .orElse(true));
   }
 
-  public Optional<BaselineLockFileDiff> diff() {
-    return resolution.diff();
+  public Optional<BaselineLockFileDiff> baselineDiff() {
+    return resolvedInputs.baselineDiff();
   }
 
   /// Whether a folder holds the user's own release. In a folder of downloads, a source distribution
   /// must not vouch for the wheel beside it.
-  public static boolean isReleaseFolder(Path folder) {
-    return folder.toAbsolutePath().normalize().endsWith("dist");
+  public static boolean isDistDirectory(Path directory) {
+    return directory.toAbsolutePath().normalize().endsWith("dist");
   }
 
   /// Whether a wheel is compared with the source distribution beside it.
   public boolean isUnpublished(DistributionFileId wheel) {
-    return originals.stream()
-        .anyMatch(original ->
-            original instanceof WheelToVerify.OnDisk file
+    return wheelsAndRecipes.stream()
+        .anyMatch(target ->
+            target instanceof WheelToVerify.OnDisk file
                 && file.sdist().isPresent()
                 && file.name().fileName().equals(wheel.filename())
                 && file.digest().hash().equals(wheel.sha256()));
   }
 
   /// All wheels that asaman built.
-  public List<WheelWithBuildRecord> ownWheels(SyncOutputCheckResults synced) {
+  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputCheckResults syncResults) {
     return Stream.concat(
-            recorded.stream(),
-            synced.wheels().stream()
-                .flatMap(wheels -> wheels.built().stream())
-                .map(own -> own.build().wheel()))
+            wheelsWithRecords.stream(),
+            syncResults.wheels().stream()
+                .flatMap(wheels -> wheels.builtWheels().stream())
+                .map(builtWheel -> builtWheel.rebuildRequest().wheel()))
         .toList();
   }
 }

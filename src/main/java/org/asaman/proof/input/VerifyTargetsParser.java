@@ -36,61 +36,61 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// Parses the arguments of `asaman verify` into [VerifyTargets], without contacting an index.
 public final class VerifyTargetsParser {
   /// Valid project names that more likely mean a missing file or folder.
-  private static final Pattern LIKE_A_PATH =
+  private static final Pattern PATH_LIKE_NAME =
       Pattern.compile(
           "(?i).*\\.(txt|in|lock|toml|json|gz|zip)|v?env|dist|wheels|wheelhouse|downloads|requirements");
 
-  private static final Pattern WHEEL = Pattern.compile("(?s).*\\.whl");
+  private static final Pattern WHEEL_FILE_NAME = Pattern.compile("(?s).*\\.whl");
 
-  private final List<Path> files = new ArrayList<>();
-  private final List<Path> pipes = new ArrayList<>();
-  private final List<Path> folders = new ArrayList<>();
-  private final List<ProjectName> newest = new ArrayList<>();
+  private final List<Path> dependencyFiles = new ArrayList<>();
+  private final List<Path> pipedFiles = new ArrayList<>();
+  private final List<Path> directories = new ArrayList<>();
+  private final List<ProjectName> unversionedProjects = new ArrayList<>();
   private final List<DependencyToVerify> dependencies = new ArrayList<>();
-  private final List<WheelToVerify> originals = new ArrayList<>();
-  private final List<WheelWithBuildRecord> recorded = new ArrayList<>();
+  private final List<WheelToVerify> wheelsAndRecipes = new ArrayList<>();
+  private final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
   private final List<VirtualEnvironment> environments = new ArrayList<>();
-  private final List<WheelVerificationResult> unknown = new ArrayList<>();
-  private final List<VerificationCoverage.LeftOut> leftOut = new ArrayList<>();
+  private final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
+  private final List<VerificationCoverage.SkippedItem> skippedPackages = new ArrayList<>();
 
   private VerifyTargetsParser() {}
 
   /// Parses the targets of a command line.
   ///
-  /// @param input is read for the target `-`
-  public static VerifyTargets parse(List<String> arguments, InputStream input) {
+  /// @param stdin is read for the target `-`
+  public static VerifyTargets parse(List<String> arguments, InputStream stdin) {
     VerifyTargetsParser parser = new VerifyTargetsParser();
-    arguments.stream().distinct().forEach(argument -> parser.add(argument, input));
+    arguments.stream().distinct().forEach(argument -> parser.addArgument(argument, stdin));
     return parser.build();
   }
 
   /// Returns the lock or requirements files of a project as targets.
-  public static VerifyTargets parseProject(Path folder) {
+  public static VerifyTargets parseProject(Path directory) {
     VerifyTargetsParser parser = new VerifyTargetsParser();
-    parser.addProject(folder);
+    parser.addProject(directory);
     return parser.build();
   }
 
   private VerifyTargets build() {
     return new VerifyTargets(
-        files,
-        pipes,
-        folders,
-        newest,
+        dependencyFiles,
+        pipedFiles,
+        directories,
+        unversionedProjects,
         dependencies,
-        originals,
-        recorded,
+        wheelsAndRecipes,
+        wheelsWithRecords,
         environments,
-        unknown,
-        leftOut,
+        unverifiableResults,
+        skippedPackages,
         Optional.empty(),
-        VerifyTargets.Resolution.NONE);
+        VerifyTargets.ResolvedInputs.NONE);
   }
 
-  private void add(String word, InputStream input) {
-    Path path = Path.of(word);
-    if (word.endsWith(RebuildRecipe.SUFFIX)) {
-      originals.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
+  private void addArgument(String argument, InputStream stdin) {
+    Path path = Path.of(argument);
+    if (argument.endsWith(RebuildRecipe.FILE_SUFFIX)) {
+      wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
           ExpectedBuildInputsFinder.isOutputFolder(path),
@@ -98,143 +98,147 @@ public final class VerifyTargetsParser {
           Hint.of("see who put pyvenv.cfg or the wheels there, and remove them"));
       addEnvironment(VirtualEnvironment.of(path));
     } else if (Files.isDirectory(path)) {
-      addFolder(path);
-    } else if (word.endsWith(".whl")) {
-      addWheel(path, /* named= */ true, originals, recorded);
+      addDirectory(path);
+    } else if (argument.endsWith(".whl")) {
+      addWheel(path, /* isExplicitlyNamed= */ true, wheelsAndRecipes, wheelsWithRecords);
     } else if (PipedInputBuffer.isPipe(path)) {
-      pipes.add(PipedInputBuffer.capture(path, input));
-      files.add(pipes.getLast());
+      pipedFiles.add(PipedInputBuffer.capture(path, stdin));
+      dependencyFiles.add(pipedFiles.getLast());
     } else if (Files.isRegularFile(path)) {
-      files.add(ProjectDependencyFiles.resolveDependencyFile(path));
+      dependencyFiles.add(ProjectDependencyFiles.resolveDependencyFile(path));
     } else {
-      addRelease(word);
+      addRelease(argument);
     }
   }
 
   private void addEnvironment(VirtualEnvironment environment) {
     environments.add(environment);
-    List<Release> others = new ArrayList<>(environment.releases());
-    others.removeAll(environment.fromIndex());
-    for (Release own : environment.ownReleases()) {
-      others.remove(own);
-      leftOut.add(
-          new VerificationCoverage.LeftOut(
-              VerificationCoverage.Reason.OWN_PROJECT, own.displayName()));
+    List<Release> nonIndexReleases = new ArrayList<>(environment.releases());
+    nonIndexReleases.removeAll(environment.releasesFromIndex());
+    for (Release workspaceRelease : environment.firstPartyReleases()) {
+      nonIndexReleases.remove(workspaceRelease);
+      skippedPackages.add(
+          new VerificationCoverage.SkippedItem(
+              VerificationCoverage.SkipReason.OWN_PROJECT, workspaceRelease.displayName()));
     }
-    others.forEach(release ->
-        unknown.add(
-            WheelVerificationResult.directReference(
+    nonIndexReleases.forEach(release ->
+        unverifiableResults.add(
+            WheelVerificationResult.ofDirectReference(
                 release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
 
   /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
   /// has a requirements file too, which does not make it a project.
-  public static List<Path> filesOf(Path folder) {
-    boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+  public static List<Path> findDependencyFiles(Path directory) {
+    boolean isWorkingDirectory =
+        directory.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
-    if (VirtualEnvironment.isEnvironment(folder)
-        || (!here && ExpectedBuildInputsFinder.isOutputFolder(folder))) {
+    if (VirtualEnvironment.isEnvironment(directory)
+        || (!isWorkingDirectory && ExpectedBuildInputsFinder.isOutputFolder(directory))) {
       return List.of();
     }
-    List<Path> found = DependencyFileFinder.find(folder);
-    if (!hasWheels(folder)) {
-      return found;
+    List<Path> projectFiles = DependencyFileFinder.find(directory);
+    if (!hasWheels(directory)) {
+      return projectFiles;
     }
-    boolean project =
-        here
-            || Files.exists(folder.resolve("pyproject.toml"))
-            || found.stream().anyMatch(DependencyFileReader::isLock);
-    return project && found.stream().noneMatch(DependencyFileReader::isWrittenByAsaman)
-        ? found
+    boolean isProject =
+        isWorkingDirectory
+            || Files.exists(directory.resolve("pyproject.toml"))
+            || projectFiles.stream().anyMatch(DependencyFileReader::isLock);
+    return isProject && projectFiles.stream().noneMatch(DependencyFileReader::isWrittenByAsaman)
+        ? projectFiles
         : List.of();
   }
 
-  private static boolean hasWheels(Path folder) {
-    return !ProjectDependencyFiles.glob(folder, "*.whl").isEmpty();
+  private static boolean hasWheels(Path directory) {
+    return !ProjectDependencyFiles.glob(directory, "*.whl").isEmpty();
   }
 
   /// Adds the lock or requirements files of a project.
-  private void addProject(Path folder) {
-    List<Path> found = DependencyFileFinder.find(folder);
-    if (found.isEmpty()) {
-      ProjectDependencyFiles.glob(folder, "{pixi.lock,environment.yml}")
+  private void addProject(Path directory) {
+    List<Path> projectFiles = DependencyFileFinder.find(directory);
+    if (projectFiles.isEmpty()) {
+      ProjectDependencyFiles.glob(directory, "{pixi.lock,environment.yml}")
           .forEach(ProjectDependencyFiles::resolveDependencyFile);
     }
     throwUsageIf(
-        found.isEmpty(),
+        projectFiles.isEmpty(),
         "this folder has no lock or requirements file",
         Hint.of("name one, or a package as NAME==VERSION"));
-    folders.add(folder);
-    files.addAll(found);
+    directories.add(directory);
+    dependencyFiles.addAll(projectFiles);
   }
 
-  private void addFolder(Path folder) {
-    if (!filesOf(folder).isEmpty()) {
-      addProject(folder.toString().equals(".") ? Path.of("") : folder);
-      if (!hasWheels(folder)) {
+  private void addDirectory(Path directory) {
+    if (!findDependencyFiles(directory).isEmpty()) {
+      addProject(directory.toString().equals(".") ? Path.of("") : directory);
+      if (!hasWheels(directory)) {
         return;
       }
     }
-    folders.add(folder);
+    directories.add(directory);
     for (Path file :
         FolderArgumentExpander.listMatching(
-            folder, WHEEL, "holds no wheel, lock or requirements file")) {
+            directory, WHEEL_FILE_NAME, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
-        addWheel(file, /* named= */ false, originals, recorded);
+        addWheel(file, /* isExplicitlyNamed= */ false, wheelsAndRecipes, wheelsWithRecords);
       } else {
-        unknown.add(
+        unverifiableResults.add(
             WheelVerificationResult.unknown(
-                DistributionFileId.named(name), "is not named like a wheel; rename or remove it"));
+                DistributionFileId.ofName(name), "is not named like a wheel; rename or remove it"));
       }
     }
   }
 
-  private void addRelease(String word) {
+  private void addRelease(String argument) {
     try {
-      Requirement wanted = Requirement.parse(word);
-      if (wanted.specifier().clauses().isEmpty()
-          && wanted.url().isEmpty()
-          && !LIKE_A_PATH.matcher(word).matches()) {
-        newest.add(wanted.name());
+      Requirement requirement = Requirement.parse(argument);
+      if (requirement.specifier().clauses().isEmpty()
+          && requirement.url().isEmpty()
+          && !PATH_LIKE_NAME.matcher(argument).matches()) {
+        unversionedProjects.add(requirement.name());
       } else {
         dependencies.add(
             DependencyToVerify.of(
-                DependencyToVerify.pinned(wanted)
+                DependencyToVerify.findPinnedRelease(requirement)
                     .orElseThrow(() -> new IllegalArgumentException("it is not pinned"))));
       }
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "'" + word + "' is neither a file nor a release (" + e.getMessage() + ")",
+              "'" + argument + "' is neither a file nor a release (" + e.getMessage() + ")",
               Hint.of("write NAME==VERSION, or the path of a file or folder")),
           e);
     }
   }
 
-  /// Adds a local wheel to `recorded` if it has a build record, and otherwise to `originals`.
+  /// Adds a local wheel to `wheelsWithRecords` if it has a build record, and otherwise to
+  /// `wheelsAndRecipes`.
   ///
-  /// @param named whether the user named the wheel, and not its folder
+  /// @param isExplicitlyNamed whether the user named the wheel, and not its folder
   static void addWheel(
       Path path,
-      boolean named,
-      List<WheelToVerify> originals,
-      List<WheelWithBuildRecord> recorded) {
+      boolean isExplicitlyNamed,
+      List<WheelToVerify> wheelsAndRecipes,
+      List<WheelWithBuildRecord> wheelsWithRecords) {
     if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
-      originals.add(WheelToVerify.OnDisk.of(path));
+      wheelsAndRecipes.add(WheelToVerify.OnDisk.of(path));
       return;
     }
-    WheelWithBuildRecord wheel = WheelWithBuildRecord.read(path).withExplicitlyNamed(named);
-    if (recorded.stream()
-        .anyMatch(other ->
-            other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {
+    WheelWithBuildRecord wheel =
+        WheelWithBuildRecord.read(path).withExplicitlyNamed(isExplicitlyNamed);
+    if (wheelsWithRecords.stream()
+        .anyMatch(otherWheel ->
+            otherWheel.release().equals(wheel.release())
+                && pythonMinorVersion(otherWheel).equals(pythonMinorVersion(wheel)))) {
       throw AsamanException.badFile(
           path, "is of the same version as another", Hint.of("verify it alone"));
     }
-    recorded.add(wheel);
+    wheelsWithRecords.add(wheel);
   }
 
-  private static String python(WheelWithBuildRecord wheel) {
+  private static String pythonMinorVersion(WheelWithBuildRecord wheel) {
     return new PythonVersionName(
             wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
         .minor();

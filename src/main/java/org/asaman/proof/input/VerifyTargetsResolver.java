@@ -36,148 +36,158 @@ import org.asaman.proof.model.WheelVerificationResult;
 public final class VerifyTargetsResolver {
   private final VerifyTargets targets;
   private final List<DependencyToVerify> dependencies;
-  private final List<WheelToVerify> originals;
-  private final List<WheelVerificationResult> unknown;
-  private final List<VerificationCoverage.LeftOut> leftOut;
-  private final Set<Release> behindMarkers = new HashSet<>();
-  private final Set<ProjectName> noBinary = new HashSet<>();
-  private final Map<WheelVerificationResult, RequirementLine> direct = new HashMap<>();
-  private final Map<Path, Map<String, List<RequirementLine>>> listed = new HashMap<>();
-  private final Set<Path> read = new HashSet<>();
-  private Optional<BaselineLockFileDiff> diff = Optional.empty();
+  private final List<WheelToVerify> wheelsAndRecipes;
+  private final List<WheelVerificationResult> unverifiableResults;
+  private final List<VerificationCoverage.SkippedItem> skippedPackages;
+  private final Set<Release> otherPlatformReleases = new HashSet<>();
+  private final Set<ProjectName> noBinaryProjects = new HashSet<>();
+  private final Map<WheelVerificationResult, RequirementLine> linesByUnverifiableResult =
+      new HashMap<>();
+  private final Map<Path, Map<String, List<RequirementLine>>> requirementsByFile = new HashMap<>();
+  private final Set<Path> readFiles = new HashSet<>();
+  private Optional<BaselineLockFileDiff> baselineDiff = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
     this.targets = targets;
     this.dependencies = new ArrayList<>(targets.dependencies());
-    this.originals = new ArrayList<>(targets.originals());
-    this.unknown = new ArrayList<>(targets.unknown());
-    this.leftOut = new ArrayList<>(targets.leftOut());
+    this.wheelsAndRecipes = new ArrayList<>(targets.wheelsAndRecipes());
+    this.unverifiableResults = new ArrayList<>(targets.unverifiableResults());
+    this.skippedPackages = new ArrayList<>(targets.skippedPackages());
   }
 
   public VerifyTargets build() {
     return new VerifyTargets(
-        targets.files(),
-        targets.pipes(),
-        targets.folders(),
-        targets.newest(),
+        targets.dependencyFiles(),
+        targets.pipedFiles(),
+        targets.directories(),
+        targets.unversionedProjects(),
         dependencies,
-        originals,
-        targets.recorded(),
+        wheelsAndRecipes,
+        targets.wheelsWithRecords(),
         targets.environments(),
-        unknown,
-        leftOut,
+        unverifiableResults,
+        skippedPackages,
         targets.baseline(),
-        new VerifyTargets.Resolution(behindMarkers, noBinary, listed, read, diff));
+        new VerifyTargets.ResolvedInputs(
+            otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, baselineDiff));
   }
 
   /// Adds what the files list, and the newest release of each project that was named alone.
-  public void resolve(WheelBuildService.RebuildSession builds, ProgressListener listener) {
-    for (ProjectName name : targets.newest()) {
-      Release release = NewestReleaseFinder.of(name, builds.index(), builds.python());
+  public void resolve(WheelBuildService.RebuildSession session, ProgressListener listener) {
+    for (ProjectName name : targets.unversionedProjects()) {
+      Release release = NewestReleaseFinder.find(name, session.index(), session.python());
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
       dependencies.add(DependencyToVerify.of(release));
     }
-    UnpublishedWheelSdistFinder unpublished =
-        new UnpublishedWheelSdistFinder(builds.index(), builds.rebuilders().getFirst().store());
-    originals.replaceAll(original ->
-        original instanceof WheelToVerify.OnDisk wheel
-                && VerifyTargets.isReleaseFolder(wheel.path().resolveSibling(""))
-            ? unpublished.withSource(wheel)
-            : original);
-    List<InterpreterFilteredRequirements> inputs = builds.inputs();
+    UnpublishedWheelSdistFinder sdistFinder =
+        new UnpublishedWheelSdistFinder(session.index(), session.rebuilders().getFirst().store());
+    wheelsAndRecipes.replaceAll(target ->
+        target instanceof WheelToVerify.OnDisk wheel
+                && VerifyTargets.isDistDirectory(wheel.path().resolveSibling(""))
+            ? sdistFinder.attachLocalSdist(wheel)
+            : target);
+    List<InterpreterFilteredRequirements> inputs = session.inputs();
     inputs.stream()
-        .filter(input -> targets.pipes().contains(input.path()))
-        .forEach(input -> SkippedRequirementCollector.requireContent(List.of(input)));
-    if (Stream.of(dependencies, originals, targets.recorded(), targets.environments())
+        .filter(input -> targets.pipedFiles().contains(input.path()))
+        .forEach(input -> SkippedRequirementCollector.requireNonEmptyInputs(List.of(input)));
+    if (Stream.of(
+            dependencies, wheelsAndRecipes, targets.wheelsWithRecords(), targets.environments())
         .allMatch(List::isEmpty)) {
-      SkippedRequirementCollector.requireContent(inputs);
+      SkippedRequirementCollector.requireNonEmptyInputs(inputs);
     }
-    findNoBinary(inputs, builds.rebuilders().getFirst());
+    collectNoBinaryProjects(inputs, session.rebuilders().getFirst());
     inputs.forEach(input -> addLines(input, input.lines()));
-    dropRepeated();
+    removeDuplicateDependencies();
     warnOfUnreadFiles(inputs, listener);
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(
-      List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder builds) {
-    Set<ProjectName> withWheels = new HashSet<>();
-    dependencies.forEach(one -> withWheels.add(one.release().name()));
+  private void collectNoBinaryProjects(
+      List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder rebuilder) {
+    Set<ProjectName> projectsUsingWheels = new HashSet<>();
+    dependencies.forEach(dependency -> projectsUsingWheels.add(dependency.release().name()));
     for (InterpreterFilteredRequirements input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
-      List<ProjectName> built =
+      List<ProjectName> noBinaryNames =
           names.stream().filter(PackageManagerSettings.noBinary(input.file())).toList();
-      boolean sure =
-          !built.isEmpty()
+      boolean isNoBinaryEffective =
+          !noBinaryNames.isEmpty()
               && (DependencyFileReader.isLock(input.path())
-                  ? builds.uv().canParseProjectSettings(input.path())
+                  ? rebuilder.uv().canParseProjectSettings(input.path())
                   : inputs.stream()
-                      .filter(other -> !other.path().equals(input.path()))
-                      .noneMatch(VerifyTargetsResolver::allowsWheels));
-      names.forEach(name -> (sure && built.contains(name) ? noBinary : withWheels).add(name));
+                      .filter(otherInput -> !otherInput.path().equals(input.path()))
+                      .noneMatch(VerifyTargetsResolver::mayOverrideNoBinary));
+      names.forEach(name ->
+          (isNoBinaryEffective && noBinaryNames.contains(name)
+                  ? noBinaryProjects
+                  : projectsUsingWheels)
+              .add(name));
     }
-    noBinary.removeAll(withWheels);
+    noBinaryProjects.removeAll(projectsUsingWheels);
   }
 
   /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
-  private static boolean allowsWheels(InterpreterFilteredRequirements input) {
+  private static boolean mayOverrideNoBinary(InterpreterFilteredRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
-        .anyMatch(use -> use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
+        .anyMatch(optionUse ->
+            optionUse.option() == PipOption.ONLY_BINARY || optionUse.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
   public void addOtherPlatforms(
       List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {
-    Set<Release> here =
+    Set<Release> currentPlatformReleases =
         dependencies.stream().map(DependencyToVerify::release).collect(Collectors.toSet());
-    inputs.forEach(
-        input -> addLines(input, OtherPlatformRequirementFinder.lines(input, selection)));
-    dropRepeated();
+    inputs.forEach(input ->
+        addLines(input, OtherPlatformRequirementFinder.findRequirements(input, selection)));
+    removeDuplicateDependencies();
     dependencies.stream()
         .map(DependencyToVerify::release)
-        .filter(release -> !here.contains(release))
-        .forEach(behindMarkers::add);
+        .filter(release -> !currentPlatformReleases.contains(release))
+        .forEach(otherPlatformReleases::add);
   }
 
   /// Removes what the baseline already had. Call it after [#resolve].
-  public void leaveOutUnchanged(
-      WheelBuildService.RebuildSession builds,
+  public void skipUnchanged(
+      WheelBuildService.RebuildSession session,
       GroupAndExtraSelection selection,
       DiskCacheStore store,
       ProgressListener listener) {
-    diff =
+    baselineDiff =
         targets
             .baseline()
-            .map(earlier ->
+            .map(baseline ->
                 new BaselineLockFileReader(
-                        earlier, builds.python(), selection, behindMarkers, listener)
-                    .compare(builds.inputs(), store));
-    List<DependencyToVerify> unchanged =
-        diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
-    dependencies.removeAll(unchanged);
-    if (unchanged.stream().anyMatch(one -> one.hashes().isEmpty())) {
+                        baseline, session.python(), selection, otherPlatformReleases, listener)
+                    .compare(session.inputs(), store));
+    List<DependencyToVerify> unchangedDependencies =
+        baselineDiff.stream()
+            .flatMap(diff -> dependencies.stream().filter(diff::isUnchanged))
+            .toList();
+    dependencies.removeAll(unchangedDependencies);
+    if (unchangedDependencies.stream().anyMatch(dependency -> dependency.hashes().isEmpty())) {
       listener.note(
           "pins without hashes count as unchanged by their version; only a run on all pins sees a wheel that was uploaded later");
     }
-    direct.forEach((result, line) -> {
-      if (diff.filter(one -> one.isUnchanged(line)).isPresent()
-          && unknown.removeIf(result::equals)) {
-        leftOut.add(
-            new VerificationCoverage.LeftOut(
-                VerificationCoverage.Reason.UNCHANGED, result.artifact().subject()));
+    linesByUnverifiableResult.forEach((result, line) -> {
+      if (baselineDiff.filter(diff -> diff.isUnchanged(line)).isPresent()
+          && unverifiableResults.removeIf(result::equals)) {
+        skippedPackages.add(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.UNCHANGED, result.artifact().displayName()));
       }
     });
-    unchanged.forEach(one ->
-        leftOut.add(
-            new VerificationCoverage.LeftOut(
-                VerificationCoverage.Reason.UNCHANGED, one.release().displayName())));
+    unchangedDependencies.forEach(dependency ->
+        skippedPackages.add(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.UNCHANGED, dependency.release().displayName())));
   }
 
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
-        listed.computeIfAbsent(input.path(), _ -> new HashMap<>());
+        requirementsByFile.computeIfAbsent(input.path(), _ -> new HashMap<>());
     for (RequirementLine line : lines) {
       line.target()
           .name()
@@ -187,53 +197,59 @@ public final class VerifyTargetsResolver {
           .ifPresentOrElse(
               dependencies::add,
               () -> {
-                unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin())));
-                direct.put(unknown.getLast(), line);
+                unverifiableResults.add(
+                    toUnverifiableResult(line.target())
+                        .withRequirementLocation(Optional.of(line.origin())));
+                linesByUnverifiableResult.put(unverifiableResults.getLast(), line);
               });
     }
   }
 
-  private void dropRepeated() {
+  private void removeDuplicateDependencies() {
     Set<List<?>> seen = new HashSet<>();
-    dependencies.removeIf(one -> !seen.add(one.permitted()));
+    dependencies.removeIf(dependency -> !seen.add(dependency.allowedFilesKey()));
   }
 
   private void warnOfUnreadFiles(
       List<InterpreterFilteredRequirements> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
-        .forEach(file -> read.add(file.toAbsolutePath().normalize()));
-    String unread =
-        targets.folders().stream()
-            .flatMap(folder ->
+        .forEach(file -> readFiles.add(file.toAbsolutePath().normalize()));
+    String unreadFiles =
+        targets.directories().stream()
+            .flatMap(directory ->
                 Stream.of(
-                    DependencyFileFinder.find(folder),
-                    DependencyFileFinder.findLowPriorityLock(folder).stream().toList(),
-                    ProjectDependencyFiles.listRequirementsFolder(folder)))
+                    DependencyFileFinder.find(directory),
+                    DependencyFileFinder.findLowPriorityLock(directory).stream().toList(),
+                    ProjectDependencyFiles.listRequirementsFolder(directory)))
             .flatMap(List::stream)
             .map(Path::normalize)
-            .filter(file -> !read.contains(file.toAbsolutePath().normalize()))
+            .filter(file -> !readFiles.contains(file.toAbsolutePath().normalize()))
             .distinct()
             .map(Path::toString)
             .collect(Collectors.joining(", "));
-    if (!unread.isEmpty()) {
-      listener.warn("files not verified: " + unread + "; name those that you install from");
+    if (!unreadFiles.isEmpty()) {
+      listener.warn("files not verified: " + unreadFiles + "; name those that you install from");
     }
   }
 
   /// The result of an entry that is not one release of an index.
-  private static WheelVerificationResult withoutRelease(RequirementTarget target) {
-    DistributionFileId shown = DistributionFileId.named(target.toString());
+  private static WheelVerificationResult toUnverifiableResult(RequirementTarget target) {
+    DistributionFileId fallbackId = DistributionFileId.ofName(target.toString());
     return switch (target) {
-      case RequirementTarget.Named named ->
+      case RequirementTarget.Named namedTarget ->
           WheelVerificationResult.unknown(
-              shown, "is not pinned; write " + named.requirement().name() + "==VERSION");
-      case RequirementTarget.Invalid odd ->
+              fallbackId, "is not pinned; write " + namedTarget.requirement().name() + "==VERSION");
+      case RequirementTarget.Invalid invalidTarget ->
           WheelVerificationResult.unknown(
-              odd.name().map(name -> DistributionFileId.of(name, odd.version())).orElse(shown),
-              ProblemFormatter.oneLine(odd.problem()));
-      case RequirementTarget.NonIndexDependency other ->
-          WheelVerificationResult.directReference(other.project(), other.version(), other.source());
+              invalidTarget
+                  .name()
+                  .map(name -> DistributionFileId.of(name, invalidTarget.version()))
+                  .orElse(fallbackId),
+              ProblemFormatter.oneLine(invalidTarget.problem()));
+      case RequirementTarget.NonIndexDependency nonIndexTarget ->
+          WheelVerificationResult.ofDirectReference(
+              nonIndexTarget.project(), nonIndexTarget.version(), nonIndexTarget.source());
       case RequirementTarget.Url _,
           RequirementTarget.ArchivePath _,
           RequirementTarget.Git _,
@@ -241,7 +257,7 @@ public final class VerifyTargetsResolver {
           target
               .name()
               .map(name ->
-                  WheelVerificationResult.directReference(
+                  WheelVerificationResult.ofDirectReference(
                       name,
                       Optional.empty(),
                       new DependencyUrlOrPath(
@@ -249,7 +265,8 @@ public final class VerifyTargetsResolver {
                               ? url.uri().toString()
                               : target.toString())))
               .orElseGet(() ->
-                  WheelVerificationResult.unknown(shown, "names no project; write NAME @ URL"));
+                  WheelVerificationResult.unknown(
+                      fallbackId, "names no project; write NAME @ URL"));
     };
   }
 }

@@ -12,41 +12,45 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// auditwheel has patchelf rename them in the module and add their folder to its search path. The
 /// proof repeats both on what it has read of the rebuilt module.
 ///
-/// @param folder as the module's search path names it, such as `$ORIGIN/../demo.libs`
-/// @param names of the files in it
-public record AuditwheelBundledLibraries(String folder, Set<String> names) {
+/// @param searchPathEntry as the module's search path names it, such as `$ORIGIN/../demo.libs`
+/// @param fileNames of the files in it
+public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fileNames) {
   public static final AuditwheelBundledLibraries NONE =
       new AuditwheelBundledLibraries("", Set.of());
 
   /// auditwheel puts all libraries into one folder at the top of the wheel. If that has any other
   /// file, there is no bundle: the module could load a file that no finding names.
   ///
-  /// @param installed the paths of all files of the wheel, as they are installed
+  /// @param installedPaths the paths of all files of the wheel, as they are installed
   public static AuditwheelBundledLibraries of(
-      String module, List<String> libraries, List<String> installed) {
-    if (libraries.isEmpty()) {
+      String modulePath, List<String> libraryPaths, List<String> installedPaths) {
+    if (libraryPaths.isEmpty()) {
       return NONE;
     }
-    String folder = ArchiveMemberPaths.top(libraries.getFirst());
-    List<String> files = installed.stream().filter(path -> path.startsWith(folder)).toList();
-    return Set.copyOf(libraries).containsAll(files)
+    String directory = ArchiveMemberPaths.topLevelDirectory(libraryPaths.getFirst());
+    List<String> files =
+        installedPaths.stream().filter(path -> path.startsWith(directory)).toList();
+    return Set.copyOf(libraryPaths).containsAll(files)
         ? new AuditwheelBundledLibraries(
-            "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder.replace("/", ""),
-            files.stream().map(ArchiveMemberPaths::name).collect(Collectors.toSet()))
+            "$ORIGIN/"
+                + "../".repeat(modulePath.split("/", -1).length - 1)
+                + directory.replace("/", ""),
+            files.stream().map(ArchiveMemberPaths::fileName).collect(Collectors.toSet()))
         : NONE;
   }
 
   boolean isEmpty() {
-    return names.isEmpty();
+    return fileNames.isEmpty();
   }
 
   /// Whether the published file's name means the library that the rebuilt file needs. The rebuild
   /// links to this machine's copy, which can have another version.
-  boolean isRenamed(String ours, String theirs) {
-    return names.contains(theirs) && beforeFirstDot(ours).equals(beforeFirstDot(theirs));
+  boolean isBundledCopy(String rebuiltName, String publishedName) {
+    return fileNames.contains(publishedName)
+        && baseLibraryName(rebuiltName).equals(baseLibraryName(publishedName));
   }
 
-  private static String beforeFirstDot(String name) {
+  private static String baseLibraryName(String name) {
     return BundledLibrary.originalName(name).replaceFirst("\\..*", "");
   }
 }

@@ -13,53 +13,54 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.proof.function.X86Function;
 import org.asaman.proof.function.X86FunctionProofFailedException;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
 /// A function of either file, in all its parts, as the proof of functions reads it.
 final class DisassembledX86Function implements X86Function {
   private final Map<Long, Instruction> instructions = new HashMap<>();
   private final Map<Long, Reference> references = new HashMap<>();
-  private final NavigableMap<Long, DwarfCallFrameRules> rules = new TreeMap<>();
-  private final long entry;
-  private final Map<Long, List<Long>> tables;
-  private final java.util.function.Function<Reference, Target> meaning;
+  private final NavigableMap<Long, DwarfCallFrameRules> unwindRulesByStart = new TreeMap<>();
+  private final long entryAddress;
+  private final Map<Long, List<Long>> jumpTables;
+  private final java.util.function.Function<Reference, ExternalTarget> targetResolver;
 
   DisassembledX86Function(
       ElfMemoryImage image,
-      Map<Frame, String> frames,
-      Map<Long, List<Long>> tables,
-      java.util.function.Function<Reference, Target> meaning) {
-    this.entry = frames.keySet().iterator().next().start();
-    this.tables = tables;
-    this.meaning = meaning;
-    frames.forEach((frame, name) -> {
-      rules.put(frame.start(), new DwarfCallFrameRules(image, frame, name));
-      Decoder decoder = RebuiltX86FunctionLayout.decoder(image, frame.start(), frame.size());
-      Decoder amd =
-          RebuiltX86FunctionLayout.decoder(image, frame.start(), frame.size(), DecoderOptions.AMD);
+      Map<UnwindEntry, String> namesByFrame,
+      Map<Long, List<Long>> jumpTables,
+      java.util.function.Function<Reference, ExternalTarget> targetResolver) {
+    this.entryAddress = namesByFrame.keySet().iterator().next().start();
+    this.jumpTables = jumpTables;
+    this.targetResolver = targetResolver;
+    namesByFrame.forEach((frame, name) -> {
+      unwindRulesByStart.put(frame.start(), new DwarfCallFrameRules(image, frame, name));
+      Decoder decoder = RebuiltX86FunctionLayout.createDecoder(image, frame.start(), frame.size());
+      Decoder amdDecoder =
+          RebuiltX86FunctionLayout.createDecoder(
+              image, frame.start(), frame.size(), DecoderOptions.AMD);
       while (decoder.getIP() < frame.start() + frame.size()) {
         Instruction instruction = decoder.decode();
         // AMD's processors read some prefixes otherwise than Intel's.
         if (instruction.isInvalid()
-            || !instruction.equalsAllBits(amd.decode())
+            || !instruction.equalsAllBits(amdDecoder.decode())
             || (instruction.getMnemonic() == Mnemonic.PAUSE && instruction.getLength() != 2)
             || (instruction.getMnemonic() == Mnemonic.NOP
-                && ElfPaddingValidator.noOperation(
+                && ElfPaddingValidator.nopLengthAt(
                         image, instruction.getIP(), instruction.getNextIP())
                     == 0)) {
           throw new X86FunctionProofFailedException("an unknown instruction");
         }
         instructions.put(instruction.getIP(), instruction);
-        Optional.ofNullable(RebuiltX86FunctionLayout.reference(decoder, instruction))
+        Optional.ofNullable(RebuiltX86FunctionLayout.extractReference(decoder, instruction))
             .ifPresent(reference -> references.put(instruction.getIP(), reference));
       }
     });
   }
 
   @Override
-  public long entry() {
-    return entry;
+  public long entryAddress() {
+    return entryAddress;
   }
 
   @Override
@@ -68,17 +69,19 @@ final class DisassembledX86Function implements X86Function {
   }
 
   @Override
-  public Target target(long instruction) {
-    return meaning.apply(Objects.requireNonNull(references.get(instruction)));
+  public ExternalTarget resolveTarget(long instructionAddress) {
+    return targetResolver.apply(Objects.requireNonNull(references.get(instructionAddress)));
   }
 
   @Override
-  public Map<Long, List<Long>> tables() {
-    return tables;
+  public Map<Long, List<Long>> jumpTables() {
+    return jumpTables;
   }
 
   @Override
-  public Unwinding unwinding(long address, boolean isCall) {
-    return Objects.requireNonNull(rules.floorEntry(address)).getValue().at(address, isCall);
+  public UnwindInfo unwindInfoAt(long address, boolean isCall) {
+    return Objects.requireNonNull(unwindRulesByStart.floorEntry(address))
+        .getValue()
+        .unwindInfoAt(address, isCall);
   }
 }

@@ -17,159 +17,177 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.proof.function.X86Function;
 import org.asaman.proof.function.X86FunctionProofFailedException;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
 /// What the unwinder does at each address of a function: its call frame rules, and its exception
 /// handlers.
 final class DwarfCallFrameRules {
   /// DWARF's numbers of rbx, rbp and r12 to r15, and the processor's.
-  private static final Map<Long, Integer> PRESERVED =
+  private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
       Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
 
   /// The usual factors, and the rules at a function's entry. More rules may follow.
-  private static final Pattern USUAL_START = Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
+  private static final Pattern STANDARD_CIE_PATTERN =
+      Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
 
-  private static final long BASE = -1;
-  private static final long OFFSET = -2;
-  private static final long ARGUMENTS = -3;
-  private static final long RSP = 7;
+  private static final long CFA_REGISTER_KEY = -1;
+  private static final long CFA_OFFSET_KEY = -2;
+  private static final long ARGS_SIZE_KEY = -3;
+  private static final long DWARF_RSP = 7;
 
-  private record Site(long end, long handler, long action) {}
+  private record CallSite(long end, long handlerOffset, long action) {}
 
-  private final NavigableMap<Long, SortedMap<Long, Long>> rows = new TreeMap<>();
-  private final NavigableMap<Long, Site> sites = new TreeMap<>();
-  private final Frame frame;
-  private final String table;
+  private final NavigableMap<Long, SortedMap<Long, Long>> rulesByAddress = new TreeMap<>();
+  private final NavigableMap<Long, CallSite> callSitesByStart = new TreeMap<>();
+  private final UnwindEntry frame;
+  private final String exceptionTableName;
 
   /// Reads the rules.
   ///
-  /// @param table names the function's table of handlers, the same on both sides
+  /// @param exceptionTableName names the function's table of handlers, the same on both sides
   /// @throws NotSame for rules that compilers do not write for plain functions, such as expressions
-  DwarfCallFrameRules(ElfMemoryImage image, Frame frame, String table) {
+  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry frame, String exceptionTableName) {
     this.frame = frame;
-    this.table = table;
-    Matcher start = USUAL_START.matcher(frame.common().rules());
-    if (!start.matches()) {
-      throw unknown();
+    this.exceptionTableName = exceptionTableName;
+    Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(frame.commonInfo().rules());
+    if (!cieMatcher.matches()) {
+      throw unsupportedRulesError();
     }
     try {
-      readRules(start.group(1), Map.of(BASE, RSP, OFFSET, 8L));
-      if (rows.size() > 1) {
-        throw unknown();
+      readRules(cieMatcher.group(1), Map.of(CFA_REGISTER_KEY, DWARF_RSP, CFA_OFFSET_KEY, 8L));
+      if (rulesByAddress.size() > 1) {
+        throw unsupportedRulesError();
       }
-      readRules(frame.rules(), Objects.requireNonNull(rows.get(frame.start())));
-      if (frame.handlers() != 0) {
-        readSites(
-            ByteBuffer.wrap(image.file)
+      readRules(frame.rules(), Objects.requireNonNull(rulesByAddress.get(frame.start())));
+      if (frame.exceptionTableAddress() != 0) {
+        readCallSites(
+            ByteBuffer.wrap(image.fileBytes)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .position(image.offset(frame.handlers(), 1)));
+                .position(image.toFileOffset(frame.exceptionTableAddress(), 1)));
       }
     } catch (BufferUnderflowException | NoSuchElementException _) {
-      throw unknown();
+      throw unsupportedRulesError();
     }
   }
 
-  private void readRules(String hex, Map<Long, Long> first) {
+  private void readRules(String programHex, Map<Long, Long> initialRules) {
     ByteBuffer program =
-        ByteBuffer.wrap(HexFormat.of().parseHex(hex)).order(ByteOrder.LITTLE_ENDIAN);
-    SortedMap<Long, Long> row = new TreeMap<>(first);
-    Deque<SortedMap<Long, Long>> remembered = new ArrayDeque<>();
-    long at = frame.start();
+        ByteBuffer.wrap(HexFormat.of().parseHex(programHex)).order(ByteOrder.LITTLE_ENDIAN);
+    SortedMap<Long, Long> row = new TreeMap<>(initialRules);
+    Deque<SortedMap<Long, Long>> savedRows = new ArrayDeque<>();
+    long address = frame.start();
     while (program.hasRemaining()) {
-      int operation = Byte.toUnsignedInt(program.get());
-      long low = operation & 0x3f;
-      rows.put(at, new TreeMap<>(row));
-      switch (operation < 0x40 ? operation : operation & 0xc0) {
+      int opcode = Byte.toUnsignedInt(program.get());
+      long inlineOperand = opcode & 0x3f;
+      rulesByAddress.put(address, new TreeMap<>(row));
+      switch (opcode < 0x40 ? opcode : opcode & 0xc0) {
         case 0 -> {}
-        case 0x40 -> at += low;
-        case 2 -> at += Byte.toUnsignedInt(program.get());
-        case 3 -> at += Short.toUnsignedInt(program.getShort());
-        case 4 -> at += Integer.toUnsignedLong(program.getInt());
-        case 0x80 -> row.put(preserved(low), number(program));
+        case 0x40 -> address += inlineOperand;
+        case 2 -> address += Byte.toUnsignedInt(program.get());
+        case 3 -> address += Short.toUnsignedInt(program.getShort());
+        case 4 -> address += Integer.toUnsignedLong(program.getInt());
+        case 0x80 -> row.put(requireCalleeSaved(inlineOperand), readUleb128(program));
         case 0xc0 -> {
           // Unwinders disagree on whether the first rule then holds again.
-          if (first.containsKey(low)) {
-            throw unknown();
+          if (initialRules.containsKey(inlineOperand)) {
+            throw unsupportedRulesError();
           }
-          row.remove(preserved(low));
+          row.remove(requireCalleeSaved(inlineOperand));
         }
-        case 0x0a -> remembered.push(new TreeMap<>(row));
+        case 0x0a -> savedRows.push(new TreeMap<>(row));
         case 0x0b -> {
-          Long arguments = row.get(ARGUMENTS); // not part of what is remembered
-          row = remembered.pop();
-          row.compute(ARGUMENTS, (_, _) -> arguments);
+          Long argsSize = row.get(ARGS_SIZE_KEY); // not part of what is remembered
+          row = savedRows.pop();
+          row.compute(ARGS_SIZE_KEY, (_, _) -> argsSize);
         }
-        case 0x0c -> row.putAll(Map.of(BASE, number(program), OFFSET, number(program)));
-        case 0x0d -> row.put(BASE, number(program));
-        case 0x0e -> row.put(OFFSET, number(program));
-        case 0x2e -> row.put(ARGUMENTS, number(program));
-        default -> throw unknown();
+        case 0x0c ->
+            row.putAll(
+                Map.of(
+                    CFA_REGISTER_KEY, readUleb128(program), CFA_OFFSET_KEY, readUleb128(program)));
+        case 0x0d -> row.put(CFA_REGISTER_KEY, readUleb128(program));
+        case 0x0e -> row.put(CFA_OFFSET_KEY, readUleb128(program));
+        case 0x2e -> row.put(ARGS_SIZE_KEY, readUleb128(program));
+        default -> throw unsupportedRulesError();
       }
     }
-    rows.put(at, row);
+    rulesByAddress.put(address, row);
   }
 
-  private static long preserved(long register) {
-    if (!PRESERVED.containsKey(register)) {
-      throw unknown();
+  private static long requireCalleeSaved(long register) {
+    if (!CALLEE_SAVED_BY_DWARF_NUMBER.containsKey(register)) {
+      throw unsupportedRulesError();
     }
     return register;
   }
 
   /// The table of call sites in GCC's language-specific data. The rest of it is compared as data.
-  private void readSites(ByteBuffer table) {
-    if (table.get() != -1 || (table.get() != -1 && number(table) == 0) || table.get() != 1) {
-      throw unknown();
+  private void readCallSites(ByteBuffer exceptionTable) {
+    if (exceptionTable.get() != -1
+        || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
+        || exceptionTable.get() != 1) {
+      throw unsupportedRulesError();
     }
-    for (long end = number(table) + table.position(); table.position() < end; ) {
-      long start = frame.start() + number(table);
-      if (!sites.isEmpty() && start < sites.lastEntry().getValue().end) {
-        throw unknown();
+    for (long end = readUleb128(exceptionTable) + exceptionTable.position();
+        exceptionTable.position() < end; ) {
+      long start = frame.start() + readUleb128(exceptionTable);
+      if (!callSitesByStart.isEmpty() && start < callSitesByStart.lastEntry().getValue().end) {
+        throw unsupportedRulesError();
       }
-      sites.put(start, new Site(start + number(table), number(table), number(table)));
+      callSitesByStart.put(
+          start,
+          new CallSite(
+              start + readUleb128(exceptionTable),
+              readUleb128(exceptionTable),
+              readUleb128(exceptionTable)));
     }
   }
 
-  private static long number(ByteBuffer bytes) {
+  private static long readUleb128(ByteBuffer bytes) {
     long value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
-      byte part = bytes.get();
-      value |= (part & 127L) << shift;
-      if (part >= 0) {
+      byte nextByte = bytes.get();
+      value |= (nextByte & 127L) << shift;
+      if (nextByte >= 0) {
         return value;
       }
     }
-    throw unknown();
+    throw unsupportedRulesError();
   }
 
-  private static X86FunctionProofFailedException unknown() {
+  private static X86FunctionProofFailedException unsupportedRulesError() {
     return new X86FunctionProofFailedException("unknown unwind rules");
   }
 
   /// @param isCall only a call throws, so only there do handlers count
-  X86Function.Unwinding at(long address, boolean isCall) {
-    SortedMap<Long, Long> row = Objects.requireNonNull(rows.floorEntry(address)).getValue();
-    long base = row.getOrDefault(BASE, RSP);
-    long needed = base == RSP ? 0 : 1L << PRESERVED.getOrDefault(preserved(base), 0);
-    for (var register : PRESERVED.entrySet()) {
-      needed |= row.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
+  X86Function.UnwindInfo unwindInfoAt(long address, boolean isCall) {
+    SortedMap<Long, Long> row =
+        Objects.requireNonNull(rulesByAddress.floorEntry(address)).getValue();
+    long cfaRegister = row.getOrDefault(CFA_REGISTER_KEY, DWARF_RSP);
+    long requiredRegisterMask =
+        cfaRegister == DWARF_RSP
+            ? 0
+            : 1L << CALLEE_SAVED_BY_DWARF_NUMBER.getOrDefault(requireCalleeSaved(cfaRegister), 0);
+    for (var register : CALLEE_SAVED_BY_DWARF_NUMBER.entrySet()) {
+      requiredRegisterMask |= row.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
     }
-    if (!isCall || frame.handlers() == 0) {
-      return new X86Function.Unwinding(row.toString(), needed, 0);
+    if (!isCall || frame.exceptionTableAddress() == 0) {
+      return new X86Function.UnwindInfo(row.toString(), requiredRegisterMask, 0);
     }
-    Optional<Site> site =
-        Optional.ofNullable(sites.floorEntry(address))
+    Optional<CallSite> site =
+        Optional.ofNullable(callSitesByStart.floorEntry(address))
             .map(Map.Entry::getValue)
-            .filter(one -> address < one.end);
+            .filter(callSite -> address < callSite.end);
     // An action is a place in the function's own table, so the table is part of it.
-    return new X86Function.Unwinding(
+    return new X86Function.UnwindInfo(
         row
-            + site.map(one ->
-                    (one.handler == 0 ? " action " : " handler and action ")
-                        + one.action
-                        + (one.action == 0 ? "" : " of " + table))
+            + site.map(callSite ->
+                    (callSite.handlerOffset == 0 ? " action " : " handler and action ")
+                        + callSite.action
+                        + (callSite.action == 0 ? "" : " of " + exceptionTableName))
                 .orElse(" terminate"),
-        needed,
-        site.filter(one -> one.handler != 0).map(one -> frame.start() + one.handler).orElse(0L));
+        requiredRegisterMask,
+        site.filter(callSite -> callSite.handlerOffset != 0)
+            .map(callSite -> frame.start() + callSite.handlerOffset)
+            .orElse(0L));
   }
 }

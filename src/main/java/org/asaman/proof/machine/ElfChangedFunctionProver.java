@@ -19,7 +19,7 @@ import org.asaman.proof.function.X86Function;
 import org.asaman.proof.function.X86FunctionEquivalenceProver;
 import org.asaman.proof.function.X86FunctionProofFailedException;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -30,222 +30,257 @@ import org.jspecify.annotations.Nullable;
 /// reference into it fails.
 final class ElfChangedFunctionProver {
   /// With more, the two files come from other compilers, and no proof is near.
-  private static final int MOST_FAILURES = 200;
+  private static final int MAX_FAILED_PROOFS = 200;
 
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_FUNCTION_BYTES = 1 << 20;
 
   /// The published function may be twice as large, and this much more. That bounds the work.
-  private static final int SLACK = 256;
+  private static final int SIZE_SLACK_BYTES = 256;
 
   /// Rust has no fixed calling convention, and the same release of it gives the same instructions.
-  private static final Pattern RUST = Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
+  private static final Pattern RUST_SYMBOL_PATTERN =
+      Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
 
-  private final PublishedToRebuiltAddressMap pair;
-  private final X86RegisterUsageAnalyzer registers;
-  private final Map<Long, Frame> ourFrames = new HashMap<>();
-  private final Map<Long, Frame> theirFrames = new HashMap<>();
-  private final Map<Block, List<RebuiltX86FunctionLayout>> parts = new HashMap<>();
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final X86RegisterUsageAnalyzer registerAnalyzer;
+  private final Map<Long, UnwindEntry> rebuiltFramesByStart = new HashMap<>();
+  private final Map<Long, UnwindEntry> publishedFramesByStart = new HashMap<>();
+  private final Map<Block, List<RebuiltX86FunctionLayout>> functionPartsByBlock = new HashMap<>();
 
-  private ElfChangedFunctionProver(PublishedToRebuiltAddressMap pair) {
-    this.pair = pair;
-    registers = new X86RegisterUsageAnalyzer(pair);
-    pair.rebuilt.frames().forEach(frame -> ourFrames.put(frame.start(), frame));
-    pair.published.frames().forEach(frame -> theirFrames.put(frame.start(), frame));
-    Map<Block, RebuiltX86FunctionLayout> codes =
-        pair.functions.stream()
-            .collect(Collectors.toMap(RebuiltX86FunctionLayout::block, code -> code));
-    for (RebuiltX86FunctionLayout code : pair.functions) {
-      if (!code.block().isCold()) {
-        List<RebuiltX86FunctionLayout> all =
+  private ElfChangedFunctionProver(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+    registerAnalyzer = new X86RegisterUsageAnalyzer(addressMap);
+    addressMap
+        .rebuiltLibrary
+        .unwindEntries()
+        .forEach(frame -> rebuiltFramesByStart.put(frame.start(), frame));
+    addressMap
+        .publishedLibrary
+        .unwindEntries()
+        .forEach(frame -> publishedFramesByStart.put(frame.start(), frame));
+    Map<Block, RebuiltX86FunctionLayout> layoutsByBlock =
+        addressMap.functions.stream()
+            .collect(Collectors.toMap(RebuiltX86FunctionLayout::block, layout -> layout));
+    for (RebuiltX86FunctionLayout layout : addressMap.functions) {
+      if (!layout.block().isCold()) {
+        List<RebuiltX86FunctionLayout> parts =
             Stream.concat(
-                    Stream.of(code),
+                    Stream.of(layout),
                     Stream.concat(
-                            code.references().stream()
-                                .filter(Reference::branch)
+                            layout.references().stream()
+                                .filter(Reference::isBranch)
                                 .map(Reference::target),
-                            pair.tables(code.block()).values().stream().flatMap(List::stream))
-                        .map(pair.structure::blockAt)
+                            addressMap.jumpTablesOf(layout.block()).values().stream()
+                                .flatMap(List::stream))
+                        .map(addressMap.rebuiltBlocks::blockAt)
                         .filter(block -> block != null && block.isCold())
                         .distinct()
-                        .map(codes::get))
+                        .map(layoutsByBlock::get))
                 .toList();
-        all.forEach(part -> parts.merge(part.block(), all, (_, _) -> List.of()));
+        parts.forEach(part -> functionPartsByBlock.merge(part.block(), parts, (_, _) -> List.of()));
       }
     }
   }
 
   /// Notes in the correspondence each of these functions that does the same in both files.
-  static void prove(PublishedToRebuiltAddressMap pair, List<RebuiltX86FunctionLayout> unequal) {
-    if (unequal.isEmpty()
-        || !hasKnownConventions(pair)
-        || FunctionPointerArithmeticDetector.isIn(pair)) {
+  static void proveAll(
+      PublishedToRebuiltAddressMap addressMap, List<RebuiltX86FunctionLayout> changedFunctions) {
+    if (changedFunctions.isEmpty()
+        || !canInferRegisterUsage(addressMap)
+        || FunctionPointerArithmeticDetector.hasPointerArithmetic(addressMap)) {
       return;
     }
-    ElfChangedFunctionProver functions = new ElfChangedFunctionProver(pair);
-    int failures = 0;
-    for (List<RebuiltX86FunctionLayout> function :
-        unequal.stream()
-            .map(code -> functions.parts.getOrDefault(code.block(), List.of()))
+    ElfChangedFunctionProver prover = new ElfChangedFunctionProver(addressMap);
+    int failureCount = 0;
+    for (List<RebuiltX86FunctionLayout> parts :
+        changedFunctions.stream()
+            .map(layout -> prover.functionPartsByBlock.getOrDefault(layout.block(), List.of()))
             .distinct()
             .toList()) {
       try {
-        if (!function.isEmpty() && failures < MOST_FAILURES) {
-          functions.prove(function);
+        if (!parts.isEmpty() && failureCount < MAX_FAILED_PROOFS) {
+          prover.proveFunction(parts);
         }
       } catch (X86FunctionProofFailedException | ElfProofFailedException _) {
-        failures++;
+        failureCount++;
       }
     }
   }
 
   /// Each function needs a symbol of its own, or it seems to use the registers of its neighbours.
   /// For some instructions, the decoder lists too few registers.
-  private static boolean hasKnownConventions(PublishedToRebuiltAddressMap pair) {
-    Set<Long> named =
-        pair.structure.sections.labels().stream()
-            .filter(ElfSectionsAndSymbols.Label::function)
-            .map(ElfSectionsAndSymbols.Label::start)
+  private static boolean canInferRegisterUsage(PublishedToRebuiltAddressMap addressMap) {
+    Set<Long> symbolAddresses =
+        addressMap.rebuiltBlocks.sections.symbols().stream()
+            .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
+            .map(ElfSectionsAndSymbols.SymbolEntry::start)
             .collect(Collectors.toCollection(HashSet::new));
-    return pair.functions.stream().noneMatch(code -> RUST.matcher(code.block().name()).matches())
-        && pair.functions.stream()
-            .flatMap(code ->
-                RebuiltX86FunctionLayout.instructions(
-                    pair.rebuilt.image(), code.block().start(), code.block().size())
+    return addressMap.functions.stream()
+            .noneMatch(layout -> RUST_SYMBOL_PATTERN.matcher(layout.block().name()).matches())
+        && addressMap.functions.stream()
+            .flatMap(layout ->
+                RebuiltX86FunctionLayout.decodeInstructions(
+                    addressMap.rebuiltLibrary.image(),
+                    layout.block().start(),
+                    layout.block().size())
                     .stream())
-            .noneMatch(
-                one -> one.isSaveRestoreInstruction() || one.getMnemonic() == Mnemonic.INSERTQ)
-        && pair.rebuilt.frames().stream()
+            .noneMatch(instruction ->
+                instruction.isSaveRestoreInstruction()
+                    || instruction.getMnemonic() == Mnemonic.INSERTQ)
+        && addressMap.rebuiltLibrary.unwindEntries().stream()
             .filter(frame -> frame.size() > 0)
-            .map(frame -> pair.structure.blockAt(frame.start()))
-            .filter(block -> block != null && block.code())
-            .allMatch(block -> named.remove(block.start()));
+            .map(frame -> addressMap.rebuiltBlocks.blockAt(frame.start()))
+            .filter(block -> block != null && block.isCode())
+            .allMatch(block -> symbolAddresses.remove(block.start()));
   }
 
-  private void prove(List<RebuiltX86FunctionLayout> function) {
-    Map<Long, X86Function.Target> targets = new HashMap<>();
-    Map<X86Function.Target, Reference> references = new LinkedHashMap<>();
-    Map<Frame, String> ours = new LinkedHashMap<>();
-    Map<Frame, String> theirs = new LinkedHashMap<>();
-    Map<Block, Long> sizes = new HashMap<>();
-    SortedMap<Long, List<Long>> tables = new TreeMap<>();
-    for (RebuiltX86FunctionLayout part : function) {
+  private void proveFunction(List<RebuiltX86FunctionLayout> parts) {
+    Map<Long, X86Function.ExternalTarget> targets = new HashMap<>();
+    Map<X86Function.ExternalTarget, Reference> references = new LinkedHashMap<>();
+    Map<UnwindEntry, String> rebuiltFrameNames = new LinkedHashMap<>();
+    Map<UnwindEntry, String> publishedFrameNames = new LinkedHashMap<>();
+    Map<Block, Long> publishedSizes = new HashMap<>();
+    SortedMap<Long, List<Long>> jumpTables = new TreeMap<>();
+    for (RebuiltX86FunctionLayout part : parts) {
       Block block = part.block();
-      Frame own = ourFrames.get(block.start());
-      Frame other = theirFrames.get(block.start() + pair.shifts.getOrDefault(block, -block.end()));
-      if (own == null
-          || other == null
-          || !function.equals(parts.get(block))
-          || !fit(block, own, other)) {
+      UnwindEntry rebuiltFrame = rebuiltFramesByStart.get(block.start());
+      UnwindEntry publishedFrame =
+          publishedFramesByStart.get(
+              block.start() + addressMap.addressShifts.getOrDefault(block, -block.end()));
+      if (rebuiltFrame == null
+          || publishedFrame == null
+          || !parts.equals(functionPartsByBlock.get(block))
+          || !areFramesComparable(block, rebuiltFrame, publishedFrame)) {
         throw new X86FunctionProofFailedException("its extent is not known");
       }
-      ours.put(own, block.name());
-      theirs.put(other, block.name());
-      sizes.put(block, other.size());
-      tables.putAll(pair.tables(block));
+      rebuiltFrameNames.put(rebuiltFrame, block.name());
+      publishedFrameNames.put(publishedFrame, block.name());
+      publishedSizes.put(block, publishedFrame.size());
+      jumpTables.putAll(addressMap.jumpTablesOf(block));
       for (Reference reference : part.references()) {
-        X86Function.Target target = target(reference);
-        targets.put((long) reference.field(), target);
+        X86Function.ExternalTarget target = toExternalTarget(reference);
+        targets.put((long) reference.operandAddress(), target);
         references.putIfAbsent(target, reference);
       }
     }
-    requireOwn(tables, sizes.keySet());
-    Map<Long, X86Function.Target> found = new HashMap<>();
-    Block entry = function.getFirst().block();
+    requireUnsharedJumpTables(jumpTables, publishedSizes.keySet());
+    Map<Long, X86Function.ExternalTarget> targetsByPublishedAddress = new HashMap<>();
+    Block entryBlock = parts.getFirst().block();
     X86FunctionEquivalenceProver.prove(
         new DisassembledX86Function(
-            pair.rebuilt.image(),
-            ours,
-            tables,
-            reference -> allowed(targets.get((long) reference.field()), entry)),
-        new DisassembledX86Function(
-            pair.published.image(),
-            theirs,
-            publishedTables(tables),
+            addressMap.rebuiltLibrary.image(),
+            rebuiltFrameNames,
+            jumpTables,
             reference ->
-                allowed(
-                    found.computeIfAbsent(
-                        reference.target(), address -> counterpart(references, address)),
-                    entry)),
-        registers.of(entry));
-    if (Set.copyOf(found.values()).size() < found.size()) {
+                requireValidTarget(targets.get((long) reference.operandAddress()), entryBlock)),
+        new DisassembledX86Function(
+            addressMap.publishedLibrary.image(),
+            publishedFrameNames,
+            readPublishedJumpTables(jumpTables),
+            reference ->
+                requireValidTarget(
+                    targetsByPublishedAddress.computeIfAbsent(
+                        reference.target(), address -> findRebuiltTarget(references, address)),
+                    entryBlock)),
+        registerAnalyzer.conventionsFor(entryBlock));
+    if (Set.copyOf(targetsByPublishedAddress.values()).size() < targetsByPublishedAddress.size()) {
       throw new X86FunctionProofFailedException("two addresses have one counterpart");
     }
-    pair.rewritten(entry, sizes, tables);
+    addressMap.recordRewrittenFunction(entryBlock, publishedSizes, jumpTables);
   }
 
-  private boolean fit(Block part, Frame own, Frame other) {
-    return own.size() == part.size()
-        && own.size() <= MOST_BYTES
-        && other.size() <= 2 * own.size() + SLACK
-        && other.rules().length() <= 2 * own.rules().length() + SLACK
-        && other.common().rules().equals(own.common().rules())
-        && pair.published.image().has(other.start(), other.size(), ElfMemoryImage.EXECUTE);
+  private boolean areFramesComparable(
+      Block part, UnwindEntry rebuiltFrame, UnwindEntry publishedFrame) {
+    return rebuiltFrame.size() == part.size()
+        && rebuiltFrame.size() <= MAX_FUNCTION_BYTES
+        && publishedFrame.size() <= 2 * rebuiltFrame.size() + SIZE_SLACK_BYTES
+        && publishedFrame.rules().length() <= 2 * rebuiltFrame.rules().length() + SIZE_SLACK_BYTES
+        && publishedFrame.commonInfo().rules().equals(rebuiltFrame.commonInfo().rules())
+        && addressMap
+            .publishedLibrary
+            .image()
+            .isMapped(publishedFrame.start(), publishedFrame.size(), ElfMemoryImage.EXECUTE);
   }
 
   /// What the rebuilt function refers to that means the same as a published address.
-  private X86Function.@Nullable Target counterpart(
-      Map<X86Function.Target, Reference> references, long address) {
+  private X86Function.@Nullable ExternalTarget findRebuiltTarget(
+      Map<X86Function.ExternalTarget, Reference> references, long publishedAddress) {
     return references.entrySet().stream()
-        .filter(one -> pair.same(one.getValue().field(), one.getValue().target(), address))
+        .filter(candidate ->
+            addressMap.addressesCorrespond(
+                candidate.getValue().operandAddress(),
+                candidate.getValue().target(),
+                publishedAddress))
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(null);
   }
 
-  private void requireOwn(SortedMap<Long, List<Long>> tables, Set<Block> function) {
-    if (!tables.isEmpty()
-        && pair.functions.stream()
+  private void requireUnsharedJumpTables(SortedMap<Long, List<Long>> jumpTables, Set<Block> parts) {
+    if (!jumpTables.isEmpty()
+        && addressMap.functions.stream()
             .map(RebuiltX86FunctionLayout::block)
-            .filter(block -> !function.contains(block))
-            .anyMatch(
-                block -> !Collections.disjoint(pair.tables(block).keySet(), tables.keySet()))) {
+            .filter(block -> !parts.contains(block))
+            .anyMatch(block ->
+                !Collections.disjoint(
+                    addressMap.jumpTablesOf(block).keySet(), jumpTables.keySet()))) {
       throw new X86FunctionProofFailedException("another function uses its table");
     }
-    tables.forEach((start, entries) -> requireEnd(start + 4L * entries.size()));
+    jumpTables.forEach((start, entries) -> requireKnownTableEnd(start + 4L * entries.size()));
   }
 
   /// A table was taken to end where code refers to. If more distances follow, they must be another
   /// switch's.
-  private void requireEnd(long end) {
-    if (pair.structure.isDistance(end)
-        && Objects.equals(pair.structure.blockAt(end - 1), pair.structure.blockAt(end))
-        && !pair.switches.contains(end)) {
+  private void requireKnownTableEnd(long end) {
+    if (addressMap.rebuiltBlocks.holdsRelativeOffset(end)
+        && Objects.equals(
+            addressMap.rebuiltBlocks.blockAt(end - 1), addressMap.rebuiltBlocks.blockAt(end))
+        && !addressMap.switchTableAddresses.contains(end)) {
       throw new X86FunctionProofFailedException("the end of its table is not known");
     }
   }
 
-  private X86Function.Target target(Reference reference) {
-    Block block = pair.target(reference.field(), reference.target());
-    ElfMemoryImage image = pair.rebuilt.image();
+  private X86Function.ExternalTarget toExternalTarget(Reference reference) {
+    Block block = addressMap.findTargetBlock(reference.operandAddress(), reference.target());
+    ElfMemoryImage image = addressMap.rebuiltLibrary.image();
     boolean isConstant =
-        pair.structure.isSlot(reference.target())
-            || (image.has(reference.target(), 16, ElfMemoryImage.READ)
-                && !image.has(reference.target(), 1, ElfMemoryImage.WRITE));
-    return new X86Function.Target(
+        addressMap.rebuiltBlocks.isInGot(reference.target())
+            || (image.isMapped(reference.target(), 16, ElfMemoryImage.READ)
+                && !image.isMapped(reference.target(), 1, ElfMemoryImage.WRITE));
+    return new X86Function.ExternalTarget(
         reference.target(), block == null ? 0 : block.start(), isConstant);
   }
 
   /// A reference to code must be to the start of a function, which is all that corresponds in one
   /// that was rewritten too.
-  private X86Function.Target allowed(X86Function.@Nullable Target target, Block entry) {
-    Block code = target == null ? null : pair.structure.functions.get(target.part());
-    if (target == null || (code != null && (code.start() != target.address() || code.isCold()))) {
+  private X86Function.ExternalTarget requireValidTarget(
+      X86Function.@Nullable ExternalTarget target, Block entryBlock) {
+    Block targetFunction =
+        target == null ? null : addressMap.rebuiltBlocks.functions.get(target.regionStart());
+    if (target == null
+        || (targetFunction != null
+            && (targetFunction.start() != target.address() || targetFunction.isCold()))) {
       throw new X86FunctionProofFailedException(
-          "a reference of " + entry.name() + " has no counterpart");
+          "a reference of " + entryBlock.name() + " has no counterpart");
     }
     return target;
   }
 
-  private SortedMap<Long, List<Long>> publishedTables(SortedMap<Long, List<Long>> tables) {
-    SortedMap<Long, List<Long>> published = new TreeMap<>();
-    tables.forEach((address, entries) -> {
-      long start = address + pair.shifts.getOrDefault(pair.structure.blockAt(address), 0L);
-      published.put(
+  private SortedMap<Long, List<Long>> readPublishedJumpTables(
+      SortedMap<Long, List<Long>> jumpTables) {
+    SortedMap<Long, List<Long>> publishedTables = new TreeMap<>();
+    jumpTables.forEach((address, entries) -> {
+      long start =
+          address
+              + addressMap.addressShifts.getOrDefault(
+                  addressMap.rebuiltBlocks.blockAt(address), 0L);
+      publishedTables.put(
           address,
           LongStream.range(0, entries.size())
-              .mapToObj(i -> start + pair.published.image().signed(start + 4 * i, 4))
+              .mapToObj(
+                  i -> start + addressMap.publishedLibrary.image().readSigned(start + 4 * i, 4))
               .toList());
     });
-    return published;
+    return publishedTables;
   }
 }

@@ -11,95 +11,121 @@ import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 
 /// Compares sections of data, with their pointers and jump tables.
 final class ElfDataSectionComparer {
-  private final PublishedToRebuiltAddressMap pair;
-  private final ElfMemoryImage published;
-  private final ElfMemoryImage rebuilt;
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final ElfMemoryImage publishedImage;
+  private final ElfMemoryImage rebuiltImage;
 
-  ElfDataSectionComparer(PublishedToRebuiltAddressMap pair) {
-    this.pair = pair;
-    published = pair.published.image();
-    rebuilt = pair.rebuilt.image();
+  ElfDataSectionComparer(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+    publishedImage = addressMap.publishedLibrary.image();
+    rebuiltImage = addressMap.rebuiltLibrary.image();
   }
 
-  void check(Block block) {
-    Long shift = pair.shifts.get(block);
+  void checkSection(Block block) {
+    Long shift = addressMap.addressShifts.get(block);
     if (shift == null) {
       // Every reference to a block without a place fails.
-      require(pair.structure.blank(block.start(), block.end()), DATA, block.name());
+      require(addressMap.rebuiltBlocks.isAllZeros(block.start(), block.end()), DATA, block.name());
       return;
     }
-    long start = block.start() + shift;
+    long publishedStart = block.start() + shift;
     require(
-        published.has(start, block.size(), ElfMemoryImage.READ)
-            && shift % block.align() == 0
-            && published.load(start, block.size()).flags()
-                == rebuilt.load(block.start(), block.size()).flags()
-            && published.staysWritable(start) == rebuilt.staysWritable(block.start())
-            && published.staysWritable(start + block.size() - 1)
-                == rebuilt.staysWritable(block.end() - 1),
+        publishedImage.isMapped(publishedStart, block.size(), ElfMemoryImage.READ)
+            && shift % block.alignment() == 0
+            && publishedImage.requireLoadSegment(publishedStart, block.size()).flags()
+                == rebuiltImage.requireLoadSegment(block.start(), block.size()).flags()
+            && publishedImage.staysWritable(publishedStart)
+                == rebuiltImage.staysWritable(block.start())
+            && publishedImage.staysWritable(publishedStart + block.size() - 1)
+                == rebuiltImage.staysWritable(block.end() - 1),
         DATA,
         block.name());
-    var addresses = new BitSet();
-    for (Relocation entry :
-        pair.rebuilt.relocations().all.subMap(block.start(), block.end()).values()) {
-      expect(
-          entry.address() + 8 <= block.end() && pair.sameRelocation(entry, entry.address() + shift),
+    var addressBytes = new BitSet();
+    for (Relocation relocation :
+        addressMap
+            .rebuiltLibrary
+            .relocations()
+            .entriesByAddress
+            .subMap(block.start(), block.end())
+            .values()) {
+      requireDataMatch(
+          relocation.address() + 8 <= block.end()
+              && addressMap.relocationMatches(relocation, relocation.address() + shift),
           block,
-          entry.address());
-      pair.published.relocations().use(entry.address() + shift);
-      int offset = (int) (entry.address() - block.start());
-      addresses.set(offset, offset + 8);
+          relocation.address());
+      addressMap.publishedLibrary.relocations().markUsed(relocation.address() + shift);
+      int offset = (int) (relocation.address() - block.start());
+      addressBytes.set(offset, offset + 8);
     }
-    checkDistances(block, shift, addresses);
-    for (int i = addresses.nextClearBit(0); i < block.size(); i = addresses.nextClearBit(i + 1)) {
-      expect(
-          rebuilt.read(block.start() + i, 1) == published.read(start + i, 1),
+    checkRelativeOffsets(block, shift, addressBytes);
+    for (int i = addressBytes.nextClearBit(0);
+        i < block.size();
+        i = addressBytes.nextClearBit(i + 1)) {
+      requireDataMatch(
+          rebuiltImage.readUnsigned(block.start() + i, 1)
+              == publishedImage.readUnsigned(publishedStart + i, 1),
           block,
           block.start() + i);
     }
-    published.explain(start, block.size());
+    publishedImage.markAccounted(publishedStart, block.size());
   }
 
   /// An entry of a jump table counts from the start of the table, which code refers to. But code
   /// also refers into a table, as in `array - 1` for the array behind it. Unless a switch starts
   /// there, an entry must therefore hold for the earlier starts too.
-  private void checkDistances(Block block, long shift, BitSet addresses) {
-    long table = -1;
-    long previous = -1;
-    List<Long> earlier = new ArrayList<>();
-    for (var entry : pair.structure.links.subMap(block.start(), block.end()).entrySet()) {
-      if (!entry.getValue().relative()) {
+  private void checkRelativeOffsets(Block block, long shift, BitSet addressBytes) {
+    long tableStart = -1;
+    long previousEntryAddress = -1;
+    List<Long> earlierTableStarts = new ArrayList<>();
+    for (var entry :
+        addressMap
+            .rebuiltBlocks
+            .linkTimeRelocations
+            .subMap(block.start(), block.end())
+            .entrySet()) {
+      if (!entry.getValue().isRelative()) {
         continue;
       }
-      long at = entry.getKey();
-      if (at != previous + 4 || pair.switches.contains(at)) {
-        earlier.clear();
-      } else if (table >= 0 && pair.referenced.contains(at)) {
-        earlier.add(table);
+      long entryAddress = entry.getKey();
+      if (entryAddress != previousEntryAddress + 4
+          || addressMap.switchTableAddresses.contains(entryAddress)) {
+        earlierTableStarts.clear();
+      } else if (tableStart >= 0 && addressMap.referencedAddresses.contains(entryAddress)) {
+        earlierTableStarts.add(tableStart);
       }
-      table = pair.referenced.contains(at) ? at : at == previous + 4 ? table : -1;
-      previous = at;
-      expect(
-          at + 4 <= block.end()
-              && (pair.followed.contains(at) || leadsAlike(at, table < 0 ? at : table, shift))
-              && earlier.stream()
+      tableStart =
+          addressMap.referencedAddresses.contains(entryAddress)
+              ? entryAddress
+              : entryAddress == previousEntryAddress + 4 ? tableStart : -1;
+      previousEntryAddress = entryAddress;
+      requireDataMatch(
+          entryAddress + 4 <= block.end()
+              && (addressMap.verifiedJumpTableEntries.contains(entryAddress)
+                  || hasCorrespondingTarget(
+                      entryAddress, tableStart < 0 ? entryAddress : tableStart, shift))
+              && earlierTableStarts.stream()
                   .filter(start ->
-                      rebuilt.has(start + rebuilt.signed(at, 4), 1, ElfMemoryImage.EXECUTE))
-                  .allMatch(start -> leadsAlike(at, start, shift)),
+                      rebuiltImage.isMapped(
+                          start + rebuiltImage.readSigned(entryAddress, 4),
+                          1,
+                          ElfMemoryImage.EXECUTE))
+                  .allMatch(start -> hasCorrespondingTarget(entryAddress, start, shift)),
           block,
-          at);
-      int offset = (int) (at - block.start());
-      addresses.set(offset, offset + 4);
+          entryAddress);
+      int offset = (int) (entryAddress - block.start());
+      addressBytes.set(offset, offset + 4);
     }
   }
 
-  private boolean leadsAlike(long at, long base, long shift) {
-    return pair.same(
-        at, base + rebuilt.signed(at, 4), base + shift + published.signed(at + shift, 4));
+  private boolean hasCorrespondingTarget(long entryAddress, long base, long shift) {
+    return addressMap.addressesCorrespond(
+        entryAddress,
+        base + rebuiltImage.readSigned(entryAddress, 4),
+        base + shift + publishedImage.readSigned(entryAddress + shift, 4));
   }
 
-  private static void expect(boolean holds, Block block, long address) {
-    if (!holds) {
+  private static void requireDataMatch(boolean condition, Block block, long address) {
+    if (!condition) {
       throw new ElfProofFailedException(
           DATA, block.name() + "+0x" + Long.toHexString(address - block.start()));
     }

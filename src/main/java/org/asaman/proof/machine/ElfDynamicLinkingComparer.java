@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.proof.machine.ElfDynamicSymbolReader.Symbol;
+import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
 /// Compares what the files ask of the loader and the unwinder.
 final class ElfDynamicLinkingComparer {
   /// Linkers differ in which parts of glibc they name. Each import keeps its version.
-  private static final Set<String> GLIBC =
+  private static final Set<String> GLIBC_LIBRARIES =
       Set.of(
           "libc.so.6",
           "libm.so.6",
@@ -34,14 +34,15 @@ final class ElfDynamicLinkingComparer {
           LinuxTargetPlatform.LINUX_X86_64.loader().replaceFirst(".*/", ""));
 
   private static final long DF_BIND_NOW = 8;
-  private static final int MOST_OLD_TEXT = 4096;
+  private static final int MAX_STALE_STRING_BYTES = 4096;
 
   private ElfDynamicLinkingComparer() {}
 
-  static void dynamic(PublishedToRebuiltAddressMap pair, AuditwheelBundledLibraries bundle) {
-    ElfDynamicSection theirs = pair.published.dynamic();
-    ElfDynamicSection ours = pair.rebuilt.dynamic();
-    libraries(theirs, ours, bundle);
+  static void checkDynamicSections(
+      PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
+    ElfDynamicSection publishedSection = addressMap.publishedLibrary.dynamicSection();
+    ElfDynamicSection rebuiltSection = addressMap.rebuiltLibrary.dynamicSection();
+    checkNeededLibraries(publishedSection, rebuiltSection, bundledLibraries);
     for (var tag :
         List.of(
             ElfDynamicSection.Tag.INIT,
@@ -49,8 +50,10 @@ final class ElfDynamicLinkingComparer {
             ElfDynamicSection.Tag.INIT_ARRAY,
             ElfDynamicSection.Tag.FINI_ARRAY)) {
       require(
-          ours.has(tag) == theirs.has(tag)
-              && (!ours.has(tag) || pair.same(0, ours.get(tag), theirs.get(tag))),
+          rebuiltSection.has(tag) == publishedSection.has(tag)
+              && (!rebuiltSection.has(tag)
+                  || addressMap.addressesCorrespond(
+                      0, rebuiltSection.get(tag), publishedSection.get(tag))),
           START_UP_CODE,
           "DT_" + tag);
     }
@@ -61,177 +64,239 @@ final class ElfDynamicLinkingComparer {
             ElfDynamicSection.Tag.SYMBOLIC,
             ElfDynamicSection.Tag.FLAGS_1)) {
       require(
-          ours.has(tag) == theirs.has(tag) && ours.get(tag) == theirs.get(tag),
+          rebuiltSection.has(tag) == publishedSection.has(tag)
+              && rebuiltSection.get(tag) == publishedSection.get(tag),
           LINKING,
           "DT_" + tag);
     }
-    require(flags(ours) == flags(theirs), LINKING, "DT_FLAGS");
     require(
-        ours.has(ElfDynamicSection.Tag.SONAME) == theirs.has(ElfDynamicSection.Tag.SONAME)
-            && ours.text(ElfDynamicSection.Tag.SONAME)
-                .equals(theirs.text(ElfDynamicSection.Tag.SONAME)),
+        effectiveFlags(rebuiltSection) == effectiveFlags(publishedSection), LINKING, "DT_FLAGS");
+    require(
+        rebuiltSection.has(ElfDynamicSection.Tag.SONAME)
+                == publishedSection.has(ElfDynamicSection.Tag.SONAME)
+            && rebuiltSection
+                .readString(ElfDynamicSection.Tag.SONAME)
+                .equals(publishedSection.readString(ElfDynamicSection.Tag.SONAME)),
         LINKING,
         "DT_SONAME");
-    searchPaths(theirs, ours, bundle);
+    checkSearchPaths(publishedSection, rebuiltSection, bundledLibraries);
     // patchelf leaves the old address of the dynamic section, the old names and the old search
     // path.
-    ElfMemoryImage image = pair.published.image();
-    if (theirs.has(ElfDynamicSection.Tag.PLTGOT)) {
-      long address = image.read(theirs.get(ElfDynamicSection.Tag.PLTGOT), 8);
+    ElfMemoryImage image = addressMap.publishedLibrary.image();
+    if (publishedSection.has(ElfDynamicSection.Tag.PLTGOT)) {
+      long address = image.readUnsigned(publishedSection.get(ElfDynamicSection.Tag.PLTGOT), 8);
       require(
-          bundle.isEmpty()
-              ? address == Objects.requireNonNull(image.segment(ElfMemoryImage.DYNAMIC)).start()
-              : image.has(address, 1, ElfMemoryImage.WRITE),
+          bundledLibraries.isEmpty()
+              ? address
+                  == Objects.requireNonNull(image.findSegment(ElfMemoryImage.PT_DYNAMIC)).start()
+              : image.isMapped(address, 1, ElfMemoryImage.WRITE),
           LINKING,
           "DT_PLTGOT");
     }
-    theirs.checkTextUsed(bundle.isEmpty() ? 0 : MOST_OLD_TEXT);
+    publishedSection.checkUnusedStringBytes(
+        bundledLibraries.isEmpty() ? 0 : MAX_STALE_STRING_BYTES);
   }
 
-  private static void libraries(
-      ElfDynamicSection theirs, ElfDynamicSection ours, AuditwheelBundledLibraries bundle) {
-    List<String> own = libraries(ours);
-    List<String> other = libraries(theirs);
+  private static void checkNeededLibraries(
+      ElfDynamicSection publishedSection,
+      ElfDynamicSection rebuiltSection,
+      AuditwheelBundledLibraries bundledLibraries) {
+    List<String> rebuiltLibraries = listNonGlibcLibraries(rebuiltSection);
+    List<String> publishedLibraries = listNonGlibcLibraries(publishedSection);
     // On a search path, any file can have the name of a part of glibc. In the bundle, such a file
     // is a finding.
-    boolean searches =
+    boolean searchesOtherDirectories =
         Stream.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH)
-            .flatMap(tag -> folders(theirs, tag).stream())
-            .anyMatch(folder -> folder.isEmpty() || !folder.equals(bundle.folder()));
+            .flatMap(tag -> readSearchPath(publishedSection, tag).stream())
+            .anyMatch(directory ->
+                directory.isEmpty() || !directory.equals(bundledLibraries.searchPathEntry()));
     require(
-        own.size() == other.size()
-            && IntStream.range(0, own.size())
+        rebuiltLibraries.size() == publishedLibraries.size()
+            && IntStream.range(0, rebuiltLibraries.size())
                 .allMatch(i ->
-                    own.get(i).equals(other.get(i)) || bundle.isRenamed(own.get(i), other.get(i)))
-            && aheadOfOthers(theirs).equals(aheadOfOthers(ours))
-            && (!searches
-                || theirs.needed.stream().filter(GLIBC::contains).allMatch(ours.needed::contains)),
+                    rebuiltLibraries.get(i).equals(publishedLibraries.get(i))
+                        || bundledLibraries.isBundledCopy(
+                            rebuiltLibraries.get(i), publishedLibraries.get(i)))
+            && findShadowingGlibcLibraries(publishedSection)
+                .equals(findShadowingGlibcLibraries(rebuiltSection))
+            && (!searchesOtherDirectories
+                || publishedSection.neededLibraries.stream()
+                    .filter(GLIBC_LIBRARIES::contains)
+                    .allMatch(rebuiltSection.neededLibraries::contains)),
         LINKING,
-        "needed libraries: " + String.join(", ", theirs.needed));
+        "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
   }
 
   /// The parts of glibc, by position, that could hide a function of the project's libraries.
-  private static Map<Integer, String> aheadOfOthers(ElfDynamicSection dynamic) {
-    List<String> ahead =
-        dynamic.needed.reversed().stream()
-            .dropWhile(
-                name -> GLIBC.contains(name) || name.matches("lib(gcc_s|stdc\\+\\+)\\.so\\.\\d"))
+  private static Map<Integer, String> findShadowingGlibcLibraries(
+      ElfDynamicSection dynamicSection) {
+    List<String> precedingLibraries =
+        dynamicSection.neededLibraries.reversed().stream()
+            .dropWhile(name ->
+                GLIBC_LIBRARIES.contains(name) || name.matches("lib(gcc_s|stdc\\+\\+)\\.so\\.\\d"))
             .toList();
-    return IntStream.range(0, ahead.size())
+    return IntStream.range(0, precedingLibraries.size())
         .boxed()
-        .filter(i -> GLIBC.contains(ahead.get(i)))
-        .collect(Collectors.toMap(i -> i, ahead::get));
+        .filter(i -> GLIBC_LIBRARIES.contains(precedingLibraries.get(i)))
+        .collect(Collectors.toMap(i -> i, precedingLibraries::get));
   }
 
-  private static void searchPaths(
-      ElfDynamicSection theirs, ElfDynamicSection ours, AuditwheelBundledLibraries bundle) {
+  private static void checkSearchPaths(
+      ElfDynamicSection publishedSection,
+      ElfDynamicSection rebuiltSection,
+      AuditwheelBundledLibraries bundledLibraries) {
     List<ElfDynamicSection.Tag> tags =
         List.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH);
-    if (!bundle.isEmpty()) {
-      Stream<String> kept = tags.stream().flatMap(tag -> relative(folders(ours, tag)).stream());
+    if (!bundledLibraries.isEmpty()) {
+      Stream<String> relativeDirectories =
+          tags.stream()
+              .flatMap(
+                  tag -> dropAbsoluteDirectories(readSearchPath(rebuiltSection, tag)).stream());
       require(
-          !theirs.has(ElfDynamicSection.Tag.RUNPATH)
-              && folders(theirs, ElfDynamicSection.Tag.RPATH)
-                  .equals(Stream.concat(kept, Stream.of(bundle.folder())).distinct().toList()),
+          !publishedSection.has(ElfDynamicSection.Tag.RUNPATH)
+              && readSearchPath(publishedSection, ElfDynamicSection.Tag.RPATH)
+                  .equals(
+                      Stream.concat(
+                              relativeDirectories, Stream.of(bundledLibraries.searchPathEntry()))
+                          .distinct()
+                          .toList()),
           LINKING,
           "DT_RPATH");
       return;
     }
     for (var tag : tags) {
-      List<String> own = folders(ours, tag);
-      List<String> other = folders(theirs, tag);
-      require(other.equals(own) || other.equals(relative(own)), LINKING, "DT_" + tag);
+      List<String> rebuiltPath = readSearchPath(rebuiltSection, tag);
+      List<String> publishedPath = readSearchPath(publishedSection, tag);
+      require(
+          publishedPath.equals(rebuiltPath)
+              || publishedPath.equals(dropAbsoluteDirectories(rebuiltPath)),
+          LINKING,
+          "DT_" + tag);
     }
   }
 
   /// The rebuild's compiler and Python add their own folders.
-  private static List<String> relative(List<String> folders) {
-    return folders.stream().filter(folder -> !folder.startsWith("/")).toList();
+  private static List<String> dropAbsoluteDirectories(List<String> directories) {
+    return directories.stream().filter(directory -> !directory.startsWith("/")).toList();
   }
 
-  private static List<String> folders(ElfDynamicSection dynamic, ElfDynamicSection.Tag tag) {
-    return dynamic.has(tag) ? List.of(dynamic.text(tag).split(":", -1)) : List.of();
+  private static List<String> readSearchPath(
+      ElfDynamicSection dynamicSection, ElfDynamicSection.Tag tag) {
+    return dynamicSection.has(tag)
+        ? List.of(dynamicSection.readString(tag).split(":", -1))
+        : List.of();
   }
 
-  private static long flags(ElfDynamicSection dynamic) {
-    return dynamic.get(ElfDynamicSection.Tag.FLAGS)
-        | (dynamic.has(ElfDynamicSection.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
+  private static long effectiveFlags(ElfDynamicSection dynamicSection) {
+    return dynamicSection.get(ElfDynamicSection.Tag.FLAGS)
+        | (dynamicSection.has(ElfDynamicSection.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
   }
 
-  private static List<String> libraries(ElfDynamicSection dynamic) {
-    return dynamic.needed.stream().filter(name -> !GLIBC.contains(name)).toList();
+  private static List<String> listNonGlibcLibraries(ElfDynamicSection dynamicSection) {
+    return dynamicSection.neededLibraries.stream()
+        .filter(name -> !GLIBC_LIBRARIES.contains(name))
+        .toList();
   }
 
-  static void symbols(PublishedToRebuiltAddressMap pair) {
-    NavigableMap<String, Symbol> left = new TreeMap<>();
-    pair.rebuilt
+  static void checkSymbols(PublishedToRebuiltAddressMap addressMap) {
+    NavigableMap<String, DynamicSymbol> unmatchedSymbols = new TreeMap<>();
+    addressMap
+        .rebuiltLibrary
         .symbols()
-        .forEach(
-            symbol -> require(left.put(symbol.key(), symbol) == null, UNSUPPORTED, symbol.key()));
-    for (Symbol theirs : pair.published.symbols()) {
+        .forEach(symbol ->
+            require(
+                unmatchedSymbols.put(symbol.versionedName(), symbol) == null,
+                UNSUPPORTED,
+                symbol.versionedName()));
+    for (DynamicSymbol publishedSymbol : addressMap.publishedLibrary.symbols()) {
       // Its resolver runs between relocations, whose order is not compared.
-      require(!theirs.hasResolver(), UNSUPPORTED, "indirect function " + theirs.key());
-      Symbol ours = left.remove(theirs.key());
       require(
-          ours != null
-              && ours.attributes() == theirs.attributes()
-              && ours.defined() == theirs.defined()
-              && ours.findable() == theirs.findable()
-              && publishedSize(pair, ours) == theirs.size()
-              && ((ours.defined() && !ours.threadLocal())
-                  ? pair.same(0, ours.value(), theirs.value())
-                  : ours.value() == theirs.value()),
+          !publishedSymbol.isIndirectFunction(),
+          UNSUPPORTED,
+          "indirect function " + publishedSymbol.versionedName());
+      DynamicSymbol rebuiltSymbol = unmatchedSymbols.remove(publishedSymbol.versionedName());
+      require(
+          rebuiltSymbol != null
+              && rebuiltSymbol.attributes() == publishedSymbol.attributes()
+              && rebuiltSymbol.isDefined() == publishedSymbol.isDefined()
+              && rebuiltSymbol.isFoundByDlsym() == publishedSymbol.isFoundByDlsym()
+              && expectedPublishedSize(addressMap, rebuiltSymbol) == publishedSymbol.size()
+              && ((rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal())
+                  ? addressMap.addressesCorrespond(
+                      0, rebuiltSymbol.value(), publishedSymbol.value())
+                  : rebuiltSymbol.value() == publishedSymbol.value()),
           LINKING,
-          theirs.key());
+          publishedSymbol.versionedName());
     }
-    if (!left.isEmpty()) {
-      throw new ElfProofFailedException(LINKING, left.firstKey());
+    if (!unmatchedSymbols.isEmpty()) {
+      throw new ElfProofFailedException(LINKING, unmatchedSymbols.firstKey());
     }
   }
 
-  private static long publishedSize(PublishedToRebuiltAddressMap pair, Symbol ours) {
+  private static long expectedPublishedSize(
+      PublishedToRebuiltAddressMap addressMap, DynamicSymbol rebuiltSymbol) {
     Block function =
-        ours.defined() && !ours.threadLocal() ? pair.structure.functions.get(ours.value()) : null;
-    return function != null && function.size() == ours.size()
-        ? pair.publishedSize(function)
-        : ours.size();
+        rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal()
+            ? addressMap.rebuiltBlocks.functions.get(rebuiltSymbol.value())
+            : null;
+    return function != null && function.size() == rebuiltSymbol.size()
+        ? addressMap.publishedSize(function)
+        : rebuiltSymbol.size();
   }
 
-  static void frames(PublishedToRebuiltAddressMap pair) {
-    var theirs =
-        pair.published.frames().stream()
-            .filter(frame -> !pair.published.plt().owns(frame))
+  static void checkUnwindTables(PublishedToRebuiltAddressMap addressMap) {
+    var publishedFrames =
+        addressMap.publishedLibrary.unwindEntries().stream()
+            .filter(frame -> !addressMap.publishedLibrary.plt().isPltUnwindEntry(frame))
             .iterator();
-    for (Frame ours : pair.rebuilt.frames()) {
-      if (!pair.structure.isStub(ours.start())) {
-        Block block = pair.structure.blockAt(ours.start());
+    for (UnwindEntry rebuiltFrame : addressMap.rebuiltLibrary.unwindEntries()) {
+      if (!addressMap.rebuiltBlocks.isInPlt(rebuiltFrame.start())) {
+        Block block = addressMap.rebuiltBlocks.blockAt(rebuiltFrame.start());
         require(
-            theirs.hasNext() && same(pair, ours, theirs.next()),
+            publishedFrames.hasNext()
+                && framesMatch(addressMap, rebuiltFrame, publishedFrames.next()),
             UNWIND_TABLES,
             block == null ? ".eh_frame" : block.name());
       }
     }
-    require(!theirs.hasNext(), UNWIND_TABLES, ".eh_frame");
+    require(!publishedFrames.hasNext(), UNWIND_TABLES, ".eh_frame");
   }
 
-  private static boolean same(PublishedToRebuiltAddressMap pair, Frame ours, Frame theirs) {
-    long last = Math.max(0, ours.size() - 1);
-    Block function = pair.structure.functions.get(ours.start());
+  private static boolean framesMatch(
+      PublishedToRebuiltAddressMap addressMap,
+      UnwindEntry rebuiltFrame,
+      UnwindEntry publishedFrame) {
+    long lastByteOffset = Math.max(0, rebuiltFrame.size() - 1);
+    Block function = addressMap.rebuiltBlocks.functions.get(rebuiltFrame.start());
     // The proof of a rewritten function has compared the rules of these very frames.
-    boolean sameCode =
-        (function != null && pair.rewritten.containsKey(function))
-            ? Objects.equals(pair.shifts.get(function), theirs.start() - ours.start())
-            : ours.size() == theirs.size()
-                && ours.rules().equals(theirs.rules())
-                && pair.same(0, ours.start(), theirs.start())
-                && pair.same(0, ours.start() + last, theirs.start() + last);
-    return sameCode
-        && ours.common().rules().equals(theirs.common().rules())
-        && optional(pair, ours.handlers(), theirs.handlers())
-        && optional(pair, ours.common().personality(), theirs.common().personality());
+    boolean coversSameCode =
+        (function != null && addressMap.rewrittenFunctionSizes.containsKey(function))
+            ? Objects.equals(
+                addressMap.addressShifts.get(function),
+                publishedFrame.start() - rebuiltFrame.start())
+            : rebuiltFrame.size() == publishedFrame.size()
+                && rebuiltFrame.rules().equals(publishedFrame.rules())
+                && addressMap.addressesCorrespond(0, rebuiltFrame.start(), publishedFrame.start())
+                && addressMap.addressesCorrespond(
+                    0,
+                    rebuiltFrame.start() + lastByteOffset,
+                    publishedFrame.start() + lastByteOffset);
+    return coversSameCode
+        && rebuiltFrame.commonInfo().rules().equals(publishedFrame.commonInfo().rules())
+        && optionalAddressesMatch(
+            addressMap,
+            rebuiltFrame.exceptionTableAddress(),
+            publishedFrame.exceptionTableAddress())
+        && optionalAddressesMatch(
+            addressMap,
+            rebuiltFrame.commonInfo().personalityAddress(),
+            publishedFrame.commonInfo().personalityAddress());
   }
 
-  private static boolean optional(PublishedToRebuiltAddressMap pair, long ours, long theirs) {
-    return ours == 0 ? theirs == 0 : pair.same(0, ours, theirs);
+  private static boolean optionalAddressesMatch(
+      PublishedToRebuiltAddressMap addressMap, long rebuiltAddress, long publishedAddress) {
+    return rebuiltAddress == 0
+        ? publishedAddress == 0
+        : addressMap.addressesCorrespond(0, rebuiltAddress, publishedAddress);
   }
 }

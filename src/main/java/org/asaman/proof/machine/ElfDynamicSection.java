@@ -49,53 +49,58 @@ final class ElfDynamicSection {
     VERNEED(0x6ffffffe),
     VERNEEDNUM(0x6fffffff);
 
-    private final long number;
+    private final long tagValue;
 
-    Tag(long number) {
-      this.number = number;
+    Tag(long tagValue) {
+      this.tagValue = tagValue;
     }
   }
 
-  final List<String> needed;
+  final List<String> neededLibraries;
   private final ElfMemoryImage image;
   private final Map<Tag, Long> values = new HashMap<>();
-  private final BitSet usedText = new BitSet();
+  private final BitSet usedStringBytes = new BitSet();
 
   ElfDynamicSection(ElfMemoryImage image) {
     this.image = image;
-    Segment segment = image.segment(ElfMemoryImage.DYNAMIC);
+    Segment segment = image.findSegment(ElfMemoryImage.PT_DYNAMIC);
     if (segment == null) {
       throw new ElfProofFailedException(UNSUPPORTED, "no dynamic section");
     }
-    List<Long> libraries = new ArrayList<>();
-    long at = segment.start();
-    for (; image.read(at, 8) != 0; at += 16) {
-      long number = image.read(at, 8);
+    List<Long> libraryNameOffsets = new ArrayList<>();
+    long entryAddress = segment.start();
+    for (; image.readUnsigned(entryAddress, 8) != 0; entryAddress += 16) {
+      long tagValue = image.readUnsigned(entryAddress, 8);
       Tag tag =
           Arrays.stream(Tag.values())
-              .filter(known -> known.number == number)
+              .filter(candidate -> candidate.tagValue == tagValue)
               .findAny()
               .orElseThrow(() ->
                   new ElfProofFailedException(
-                      UNSUPPORTED, "dynamic entry 0x" + Long.toHexString(number)));
+                      UNSUPPORTED, "dynamic entry 0x" + Long.toHexString(tagValue)));
       if (tag == Tag.NEEDED) {
-        libraries.add(image.read(at + 8, 8));
+        libraryNameOffsets.add(image.readUnsigned(entryAddress + 8, 8));
       } else {
-        require(values.put(tag, image.read(at + 8, 8)) == null, MALFORMED, "DT_" + tag);
+        require(
+            values.put(tag, image.readUnsigned(entryAddress + 8, 8)) == null,
+            MALFORMED,
+            "DT_" + tag);
       }
     }
     require(
-        segment.holds(at, 16) && image.read(at + 8, 8) == 0 && libraries.size() < 1000,
+        segment.contains(entryAddress, 16)
+            && image.readUnsigned(entryAddress + 8, 8) == 0
+            && libraryNameOffsets.size() < 1000,
         MALFORMED,
         "DT_NULL");
-    image.explain(segment.start(), at + 16 - segment.start());
-    image.explain(get(Tag.STRTAB), get(Tag.STRSZ));
-    needed = libraries.stream().map(this::text).toList();
-    together(Tag.RELA, Tag.RELASZ, Tag.RELAENT);
-    together(Tag.JMPREL, Tag.PLTREL, Tag.PLTRELSZ);
-    together(Tag.VERSYM, Tag.VERNEED, Tag.VERNEEDNUM);
-    together(Tag.INIT_ARRAY, Tag.INIT_ARRAYSZ);
-    together(Tag.FINI_ARRAY, Tag.FINI_ARRAYSZ);
+    image.markAccounted(segment.start(), entryAddress + 16 - segment.start());
+    image.markAccounted(get(Tag.STRTAB), get(Tag.STRSZ));
+    neededLibraries = libraryNameOffsets.stream().map(this::readStringAt).toList();
+    requireAllOrNone(Tag.RELA, Tag.RELASZ, Tag.RELAENT);
+    requireAllOrNone(Tag.JMPREL, Tag.PLTREL, Tag.PLTRELSZ);
+    requireAllOrNone(Tag.VERSYM, Tag.VERNEED, Tag.VERNEEDNUM);
+    requireAllOrNone(Tag.INIT_ARRAY, Tag.INIT_ARRAYSZ);
+    requireAllOrNone(Tag.FINI_ARRAY, Tag.FINI_ARRAYSZ);
     require(
         get(Tag.SYMENT) == 24
             && values.getOrDefault(Tag.RELAENT, 24L) == 24
@@ -106,7 +111,7 @@ final class ElfDynamicSection {
         "dynamic section");
   }
 
-  private void together(Tag first, Tag... others) {
+  private void requireAllOrNone(Tag first, Tag... others) {
     for (Tag other : others) {
       require(has(first) == has(other), MALFORMED, "DT_" + other);
     }
@@ -120,24 +125,26 @@ final class ElfDynamicSection {
     return values.getOrDefault(tag, 0L);
   }
 
-  String text(Tag tag) {
-    return has(tag) ? text(get(tag)) : "";
+  String readString(Tag tag) {
+    return has(tag) ? readStringAt(get(tag)) : "";
   }
 
-  String text(long index) {
+  String readStringAt(long stringOffset) {
     long size = get(Tag.STRSZ);
-    image.require(index >= 0 && index < size, MALFORMED, "DT_STRTAB");
-    String text = image.rawText(image.offset(get(Tag.STRTAB), size) + index);
-    image.require(index + text.length() < size, MALFORMED, "DT_STRTAB");
-    usedText.set((int) index, (int) index + text.length() + 1);
+    image.require(stringOffset >= 0 && stringOffset < size, MALFORMED, "DT_STRTAB");
+    String text =
+        image.readStringAtOffset(image.toFileOffset(get(Tag.STRTAB), size) + stringOffset);
+    image.require(stringOffset + text.length() < size, MALFORMED, "DT_STRTAB");
+    usedStringBytes.set((int) stringOffset, (int) stringOffset + text.length() + 1);
     return text;
   }
 
-  /// @param spare how many bytes may be left over, where they cannot run
-  void checkTextUsed(int spare) {
-    long unused = get(Tag.STRSZ) - usedText.cardinality();
+  /// @param maxUnusedBytes how many bytes may be left over, where they cannot run
+  void checkUnusedStringBytes(int maxUnusedBytes) {
+    long unusedBytes = get(Tag.STRSZ) - usedStringBytes.cardinality();
     require(
-        unused <= (image.has(get(Tag.STRTAB), 1, ElfMemoryImage.EXECUTE) ? 0 : spare),
+        unusedBytes
+            <= (image.isMapped(get(Tag.STRTAB), 1, ElfMemoryImage.EXECUTE) ? 0 : maxUnusedBytes),
         UNEXPLAINED_BYTES,
         "DT_STRTAB");
   }

@@ -14,105 +14,114 @@ import java.util.Set;
 /// The imports and exports, with their versions.
 final class ElfDynamicSymbolReader {
   /// @param attributes the type, binding and visibility
-  /// @param listed whether the hash table has it
-  record Symbol(
+  /// @param isInHashTable whether the hash table has it
+  record DynamicSymbol(
       String name,
       String version,
       int attributes,
-      boolean defined,
+      boolean isDefined,
       long value,
       long size,
-      boolean listed) {
+      boolean isInHashTable) {
     /// Whether `dlsym` takes it for the file's own. It does so even for some imports.
-    boolean findable() {
-      return listed && (value != 0 || threadLocal());
+    boolean isFoundByDlsym() {
+      return isInHashTable && (value != 0 || isThreadLocal());
     }
 
-    String key() {
+    String versionedName() {
       return version.isEmpty() ? name : name + "@" + version;
     }
 
-    boolean hasResolver() {
-      return defined && (attributes & 15) == INDIRECT_FUNCTION;
+    boolean isIndirectFunction() {
+      return isDefined && (attributes & 15) == STT_GNU_IFUNC;
     }
 
-    boolean threadLocal() {
+    boolean isThreadLocal() {
       return (attributes & 15) == 6;
     }
   }
 
-  private static final int WEAK_VERSION = 2;
-  private static final int INDIRECT_FUNCTION = 10;
+  private static final int VER_FLG_WEAK = 2;
+  private static final int STT_GNU_IFUNC = 10;
 
   private ElfDynamicSymbolReader() {}
 
-  static List<Symbol> read(ElfMemoryImage image, ElfDynamicSection dynamic) {
-    var hashes = new ElfSymbolHashTableValidator(image, dynamic);
-    long count = hashes.symbolCount();
-    long table = dynamic.get(ElfDynamicSection.Tag.SYMTAB);
-    var _ = image.offset(table, 24 * count);
-    image.explain(table, 24 * count);
-    boolean versioned = dynamic.has(ElfDynamicSection.Tag.VERSYM);
-    if (versioned) {
-      image.explain(dynamic.get(ElfDynamicSection.Tag.VERSYM), 2 * count);
+  static List<DynamicSymbol> read(ElfMemoryImage image, ElfDynamicSection dynamicSection) {
+    var hashTableValidator = new ElfSymbolHashTableValidator(image, dynamicSection);
+    long count = hashTableValidator.countSymbols();
+    long tableAddress = dynamicSection.get(ElfDynamicSection.Tag.SYMTAB);
+    var _ = image.toFileOffset(tableAddress, 24 * count);
+    image.markAccounted(tableAddress, 24 * count);
+    boolean hasVersions = dynamicSection.has(ElfDynamicSection.Tag.VERSYM);
+    if (hasVersions) {
+      image.markAccounted(dynamicSection.get(ElfDynamicSection.Tag.VERSYM), 2 * count);
     }
-    Map<Long, String> versions = versioned ? versions(image, dynamic) : Map.of();
-    Set<Long> unused = new HashSet<>(versions.keySet());
-    long firstListed = hashes.firstListed();
-    List<Symbol> symbols = new ArrayList<>();
+    Map<Long, String> versions =
+        hasVersions ? readRequiredVersions(image, dynamicSection) : Map.of();
+    Set<Long> unusedVersions = new HashSet<>(versions.keySet());
+    long firstHashedIndex = hashTableValidator.firstHashedSymbolIndex();
+    List<DynamicSymbol> symbols = new ArrayList<>();
     for (long i = 0; i < count; i++) {
-      long at = table + 24 * i;
-      long section = image.read(at + 6, 2);
-      long version =
-          versioned ? image.read(dynamic.get(ElfDynamicSection.Tag.VERSYM) + 2 * i, 2) : 1;
-      String name = dynamic.text(image.read(at, 4));
+      long entryAddress = tableAddress + 24 * i;
+      long sectionIndex = image.readUnsigned(entryAddress + 6, 2);
+      long versionIndex =
+          hasVersions
+              ? image.readUnsigned(dynamicSection.get(ElfDynamicSection.Tag.VERSYM) + 2 * i, 2)
+              : 1;
+      String name = dynamicSection.readStringAt(image.readUnsigned(entryAddress, 4));
       require(
-          section < 0xff00
+          sectionIndex < 0xff00
               && !name.contains("@")
-              && (version == 1
-                  || (section == 0 && (version == 0 || versions.containsKey(version)))),
+              && (versionIndex == 1
+                  || (sectionIndex == 0
+                      && (versionIndex == 0 || versions.containsKey(versionIndex)))),
           UNSUPPORTED,
           name);
-      unused.remove(version);
+      unusedVersions.remove(versionIndex);
       symbols.add(
-          new Symbol(
+          new DynamicSymbol(
               name,
-              versions.getOrDefault(version, ""),
-              (int) image.read(at + 4, 2),
-              section != 0,
-              image.read(at + 8, 8),
-              image.read(at + 16, 8),
-              i >= firstListed));
+              versions.getOrDefault(versionIndex, ""),
+              (int) image.readUnsigned(entryAddress + 4, 2),
+              sectionIndex != 0,
+              image.readUnsigned(entryAddress + 8, 8),
+              image.readUnsigned(entryAddress + 16, 8),
+              i >= firstHashedIndex));
     }
-    require(unused.isEmpty(), UNSUPPORTED, "unused symbol version");
-    require(count > 0 && image.read(table, 8) == 0, MALFORMED, "first symbol");
-    hashes.check(symbols);
+    require(unusedVersions.isEmpty(), UNSUPPORTED, "unused symbol version");
+    require(count > 0 && image.readUnsigned(tableAddress, 8) == 0, MALFORMED, "first symbol");
+    hashTableValidator.check(symbols);
     return symbols;
   }
 
-  private static Map<Long, String> versions(ElfMemoryImage image, ElfDynamicSection dynamic) {
+  private static Map<Long, String> readRequiredVersions(
+      ElfMemoryImage image, ElfDynamicSection dynamicSection) {
     Map<Long, String> versions = new HashMap<>();
-    for (long library :
-        chain(
+    for (long libraryEntry :
+        readLinkedEntries(
             image,
-            dynamic.get(ElfDynamicSection.Tag.VERNEED),
-            dynamic.get(ElfDynamicSection.Tag.VERNEEDNUM))) {
+            dynamicSection.get(ElfDynamicSection.Tag.VERNEED),
+            dynamicSection.get(ElfDynamicSection.Tag.VERNEEDNUM))) {
       require(
-          image.read(library, 2) == 1
-              && dynamic.needed.contains(dynamic.text(image.read(library + 4, 4))),
+          image.readUnsigned(libraryEntry, 2) == 1
+              && dynamicSection.neededLibraries.contains(
+                  dynamicSection.readStringAt(image.readUnsigned(libraryEntry + 4, 4))),
           MALFORMED,
           "DT_VERNEED");
-      for (long at :
-          chain(image, library + image.read(library + 8, 4), image.read(library + 2, 2))) {
-        String name = dynamic.text(image.read(at + 8, 4));
-        long index = image.read(at + 6, 2);
-        long flags = image.read(at + 4, 2);
+      for (long entryAddress :
+          readLinkedEntries(
+              image,
+              libraryEntry + image.readUnsigned(libraryEntry + 8, 4),
+              image.readUnsigned(libraryEntry + 2, 2))) {
+        String name = dynamicSection.readStringAt(image.readUnsigned(entryAddress + 8, 4));
+        long index = image.readUnsigned(entryAddress + 6, 2);
+        long flags = image.readUnsigned(entryAddress + 4, 2);
         require(
             !name.isEmpty()
                 && name.length() < 100
                 && !name.contains(" ")
-                && (flags == 0 || flags == WEAK_VERSION)
-                && image.read(at, 4) == ElfSymbolHashTableValidator.classicHash(name)
+                && (flags == 0 || flags == VER_FLG_WEAK)
+                && image.readUnsigned(entryAddress, 4) == ElfSymbolHashTableValidator.sysvHash(name)
                 && index > 1
                 && index < 0x8000
                 && versions.put(index, flags == 0 ? name : name + " (weak)") == null,
@@ -123,16 +132,16 @@ final class ElfDynamicSymbolReader {
     return versions;
   }
 
-  private static List<Long> chain(ElfMemoryImage image, long first, long count) {
+  private static List<Long> readLinkedEntries(ElfMemoryImage image, long firstAddress, long count) {
     List<Long> entries = new ArrayList<>();
-    long at = first;
-    long step;
+    long entryAddress = firstAddress;
+    long nextOffset;
     do {
-      image.explain(at, 16);
-      entries.add(at);
-      step = image.read(at + 12, 4);
-      at += step;
-    } while (step != 0);
+      image.markAccounted(entryAddress, 16);
+      entries.add(entryAddress);
+      nextOffset = image.readUnsigned(entryAddress + 12, 4);
+      entryAddress += nextOffset;
+    } while (nextOffset != 0);
     require(entries.size() == count, MALFORMED, "DT_VERNEED");
     return entries;
   }

@@ -19,107 +19,120 @@ import org.jspecify.annotations.Nullable;
 /// `--emit-relocs`. Each step explains bytes of the published file, and only padding may be left.
 /// docs/machine-code.md says what this covers.
 public final class ElfEquivalenceProver {
-  private static final int MAX_LISTINGS = 50;
-  private static final int MAX_NAMES = 10_000;
+  private static final int MAX_DISASSEMBLY_DIFFS = 50;
+  private static final int MAX_REPORTED_FUNCTION_NAMES = 10_000;
 
-  private final PublishedToRebuiltAddressMap pair;
+  private final PublishedToRebuiltAddressMap addressMap;
 
   /// Empty unless the published file loads a library of its wheel.
-  private final AuditwheelBundledLibraries bundle;
+  private final AuditwheelBundledLibraries bundledLibraries;
 
-  private final ElfMemoryImage published;
-  private final ElfMemoryImage rebuilt;
-  private final Set<Block> differentData = new HashSet<>();
-  private final List<ElfEquivalenceResult.Function> different = new ArrayList<>();
+  private final ElfMemoryImage publishedImage;
+  private final ElfMemoryImage rebuiltImage;
+  private final Set<Block> differingDataBlocks = new HashSet<>();
+  private final List<ElfEquivalenceResult.FunctionDiff> differingFunctions = new ArrayList<>();
   private @Nullable ElfProofFailedException failure;
-  private int equal;
+  private int equalFunctionCount;
 
   private ElfEquivalenceProver(
-      PublishedToRebuiltAddressMap pair, AuditwheelBundledLibraries bundle) {
-    this.pair = pair;
-    this.bundle = bundle;
-    published = pair.published.image();
-    rebuilt = pair.rebuilt.image();
+      PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
+    this.addressMap = addressMap;
+    this.bundledLibraries = bundledLibraries;
+    publishedImage = addressMap.publishedLibrary.image();
+    rebuiltImage = addressMap.rebuiltLibrary.image();
   }
 
   /// Compares two files. Bad input is a cause in the result, never an exception.
-  public static ElfEquivalenceResult compare(byte[] published, byte[] rebuilt) {
-    return compare(published, rebuilt, AuditwheelBundledLibraries.NONE);
+  public static ElfEquivalenceResult compare(byte[] publishedBytes, byte[] rebuiltBytes) {
+    return compare(publishedBytes, rebuiltBytes, AuditwheelBundledLibraries.NONE);
   }
 
   /// The same for a published file that may load libraries of its wheel.
   public static ElfEquivalenceResult compare(
-      byte[] published, byte[] rebuilt, AuditwheelBundledLibraries bundle) {
+      byte[] publishedBytes, byte[] rebuiltBytes, AuditwheelBundledLibraries bundledLibraries) {
     try {
-      ElfSharedLibrary theirs = ElfSharedLibrary.read(published, PublishedOrRebuilt.PUBLISHED);
-      ElfSharedLibrary ours = ElfSharedLibrary.read(rebuilt, PublishedOrRebuilt.REBUILT);
+      ElfSharedLibrary publishedLibrary =
+          ElfSharedLibrary.read(publishedBytes, PublishedOrRebuilt.PUBLISHED);
+      ElfSharedLibrary rebuiltLibrary =
+          ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuilt.REBUILT);
       return new ElfEquivalenceProver(
-              ElfProofFailedException.reading(
-                  PublishedOrRebuilt.REBUILT, () -> new PublishedToRebuiltAddressMap(theirs, ours)),
-              theirs.dynamic().needed.stream().anyMatch(bundle.names()::contains)
-                  ? bundle
+              ElfProofFailedException.attributeFailureTo(
+                  PublishedOrRebuilt.REBUILT,
+                  () -> new PublishedToRebuiltAddressMap(publishedLibrary, rebuiltLibrary)),
+              publishedLibrary.dynamicSection().neededLibraries.stream()
+                      .anyMatch(bundledLibraries.fileNames()::contains)
+                  ? bundledLibraries
                   : AuditwheelBundledLibraries.NONE)
-          .run();
+          .runAllChecks();
     } catch (ElfProofFailedException e) {
-      return new ElfEquivalenceResult(e.reason, e.where, e.side, 0, 0, 0, List.of(), List.of());
+      return new ElfEquivalenceResult(e.reason, e.location, e.side, 0, 0, 0, List.of(), List.of());
     }
   }
 
-  private ElfEquivalenceResult run() {
-    List<RebuiltX86FunctionLayout> functions = pair.functions;
+  private ElfEquivalenceResult runAllChecks() {
+    List<RebuiltX86FunctionLayout> functions = addressMap.functions;
     // Without relocations there is no proof, but functions can still be counted and listed.
-    step(() ->
+    runCheck(() ->
         require(
-            !pair.structure.links.isEmpty(),
+            !addressMap.rebuiltBlocks.linkTimeRelocations.isEmpty(),
             ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE,
             ""));
-    step(() -> ElfProgramHeaderComparer.explain(pair));
-    var hints = ElfSectionsAndSymbols.hints(published);
-    var placement = new ElfBlockAddressGuesser(pair, functions, hints);
-    step(() ->
-        ElfChangedFunctionProver.prove(
-            pair, functions.stream().filter(code -> !isEqual(code)).toList()));
-    var data = new ElfDataSectionComparer(pair);
-    for (Block block : pair.structure.data.values()) {
-      differentData.add(block);
-      step(() -> {
-        data.check(block);
-        differentData.remove(block);
+    runCheck(() -> ElfProgramHeaderComparer.checkHeaderTableAndNotes(addressMap));
+    var publishedSymbols = ElfSectionsAndSymbols.readFunctionSymbols(publishedImage);
+    var addressGuesser = new ElfBlockAddressGuesser(addressMap, functions, publishedSymbols);
+    runCheck(() ->
+        ElfChangedFunctionProver.proveAll(
+            addressMap,
+            functions.stream().filter(function -> !matchesPublishedFunction(function)).toList()));
+    var dataComparer = new ElfDataSectionComparer(addressMap);
+    for (Block block : addressMap.rebuiltBlocks.dataBlocks.values()) {
+      differingDataBlocks.add(block);
+      runCheck(() -> {
+        dataComparer.checkSection(block);
+        differingDataBlocks.remove(block);
       });
     }
-    functions.forEach(code -> step(() -> checkFunction(code, placement)));
-    step(() -> ElfFunctionLayoutComparer.check(pair));
-    step(() -> ElfDynamicLinkingComparer.dynamic(pair, bundle));
-    step(() -> ElfDynamicLinkingComparer.symbols(pair));
-    step(() -> ElfDynamicLinkingComparer.frames(pair));
-    step(() -> ElfProgramHeaderComparer.check(pair));
-    step(() -> pair.published.relocations().checkAllUsed());
-    step(() -> ElfPaddingValidator.checkRest(published, patchedFrom()));
+    functions.forEach(function -> runCheck(() -> checkFunction(function, addressGuesser)));
+    runCheck(() -> ElfFunctionLayoutComparer.check(addressMap));
+    runCheck(() -> ElfDynamicLinkingComparer.checkDynamicSections(addressMap, bundledLibraries));
+    runCheck(() -> ElfDynamicLinkingComparer.checkSymbols(addressMap));
+    runCheck(() -> ElfDynamicLinkingComparer.checkUnwindTables(addressMap));
+    runCheck(() -> ElfProgramHeaderComparer.checkSegments(addressMap));
+    runCheck(() -> addressMap.publishedLibrary.relocations().checkAllUsed());
+    runCheck(
+        () -> ElfPaddingValidator.checkUnaccountedBytes(publishedImage, findPatchelfRegionStart()));
     return failure == null
         ? new ElfEquivalenceResult(
-            null, "", null, equal, pair.rewritten.size(), functions.size(), List.of(), List.of())
+            null,
+            "",
+            null,
+            equalFunctionCount,
+            addressMap.rewrittenFunctionSizes.size(),
+            functions.size(),
+            List.of(),
+            List.of())
         : new ElfEquivalenceResult(
             failure.reason,
-            failure.where,
+            failure.location,
             failure.side,
-            equal,
-            pair.rewritten.size(),
+            equalFunctionCount,
+            addressMap.rewrittenFunctionSizes.size(),
             functions.size(),
-            List.copyOf(different),
-            onlyPublished(hints));
+            List.copyOf(differingFunctions),
+            findPublishedOnlyFunctions(publishedSymbols));
   }
 
   /// Where the segments of patchelf can begin: behind all code and data.
-  private OptionalLong patchedFrom() {
-    return bundle.isEmpty()
+  private OptionalLong findPatchelfRegionStart() {
+    return bundledLibraries.isEmpty()
         ? OptionalLong.empty()
-        : pair.shifts.entrySet().stream()
-            .mapToLong(block -> block.getKey().end() + block.getValue())
+        : addressMap.addressShifts.entrySet().stream()
+            .mapToLong(blockShift -> blockShift.getKey().end() + blockShift.getValue())
             .max();
   }
 
   /// Goes on after a failure, to count the equal functions and to report the most telling cause.
-  private void step(Runnable check) {
+  private void runCheck(Runnable check) {
     try {
       check.run();
     } catch (ElfProofFailedException e) {
@@ -129,60 +142,74 @@ public final class ElfEquivalenceProver {
     }
   }
 
-  private boolean isEqual(RebuiltX86FunctionLayout code) {
-    long shift = pair.shifts.getOrDefault(code.block(), -code.block().end());
-    return code.fits(rebuilt, published, code.block().start() + shift)
-        && wrongReferences(code, shift).findAny().isEmpty();
+  private boolean matchesPublishedFunction(RebuiltX86FunctionLayout function) {
+    long shift = addressMap.addressShifts.getOrDefault(function.block(), -function.block().end());
+    return function.matchesBytesAt(rebuiltImage, publishedImage, function.block().start() + shift)
+        && findMismatchedReferences(function, shift).findAny().isEmpty();
   }
 
-  private Stream<Reference> wrongReferences(RebuiltX86FunctionLayout code, long shift) {
-    return code.references().stream()
-        .filter(one -> !pair.same(one.field(), one.target(), pair.follow(one, shift)));
+  private Stream<Reference> findMismatchedReferences(
+      RebuiltX86FunctionLayout function, long shift) {
+    return function.references().stream()
+        .filter(reference ->
+            !addressMap.addressesCorrespond(
+                reference.operandAddress(),
+                reference.target(),
+                addressMap.readPublishedTarget(reference, shift)));
   }
 
-  private void checkFunction(RebuiltX86FunctionLayout code, ElfBlockAddressGuesser placement) {
-    Block block = code.block();
-    long shift = pair.shifts.getOrDefault(block, -block.end());
-    long start = block.start() + shift;
-    if (pair.rewritten.containsKey(block)) {
-      equal++;
-      published.explain(start, pair.publishedSize(block));
+  private void checkFunction(
+      RebuiltX86FunctionLayout function, ElfBlockAddressGuesser addressGuesser) {
+    Block block = function.block();
+    long shift = addressMap.addressShifts.getOrDefault(block, -block.end());
+    long publishedStart = block.start() + shift;
+    if (addressMap.rewrittenFunctionSizes.containsKey(block)) {
+      equalFunctionCount++;
+      publishedImage.markAccounted(publishedStart, addressMap.publishedSize(block));
       return;
     }
-    boolean fits = code.fits(rebuilt, published, start);
-    Set<Integer> wrong = new HashSet<>();
-    if (fits) {
+    boolean hasSameBytes = function.matchesBytesAt(rebuiltImage, publishedImage, publishedStart);
+    Set<Integer> mismatchedOperands = new HashSet<>();
+    if (hasSameBytes) {
       // Data that differs has failed the proof already. Its users are not listed as well.
-      wrongReferences(code, shift)
-          .filter(one -> !differentData.contains(pair.target(one.field(), one.target())))
-          .forEach(one -> wrong.add(one.field()));
+      findMismatchedReferences(function, shift)
+          .filter(reference ->
+              !differingDataBlocks.contains(
+                  addressMap.findTargetBlock(reference.operandAddress(), reference.target())))
+          .forEach(reference -> mismatchedOperands.add(reference.operandAddress()));
     }
-    if (!fits || !wrong.isEmpty()) {
-      if (different.size() < MAX_LISTINGS) {
-        long size = fits ? block.size() : placement.sizes.getOrDefault(start, block.size());
-        different.add(
-            new ElfEquivalenceResult.Function(
+    if (!hasSameBytes || !mismatchedOperands.isEmpty()) {
+      if (differingFunctions.size() < MAX_DISASSEMBLY_DIFFS) {
+        long size =
+            hasSameBytes
+                ? block.size()
+                : addressGuesser.publishedFunctionSizes.getOrDefault(publishedStart, block.size());
+        differingFunctions.add(
+            new ElfEquivalenceResult.FunctionDiff(
                 block.name(),
-                SideBySideDisassemblyFormatter.rows(pair, block, start, size, wrong)));
+                SideBySideDisassemblyFormatter.formatDiff(
+                    addressMap, block, publishedStart, size, mismatchedOperands)));
       }
       throw new ElfProofFailedException(FUNCTIONS, block.name());
     }
-    equal++;
-    published.explain(start, block.size());
+    equalFunctionCount++;
+    publishedImage.markAccounted(publishedStart, block.size());
   }
 
-  private List<String> onlyPublished(List<ElfSectionsAndSymbols.Label> hints) {
-    Set<String> ours = new HashSet<>();
-    pair.structure.sections.labels().stream()
-        .filter(ElfSectionsAndSymbols.Label::function)
-        .forEach(label -> ours.add(ElfBlockAddressGuesser.stem(label.name())));
-    return hints.stream()
-        .filter(label -> !published.explained.get((int) label.start()))
-        .map(ElfSectionsAndSymbols.Label::name)
-        .filter(name -> !ours.contains(ElfBlockAddressGuesser.stem(name)))
+  private List<String> findPublishedOnlyFunctions(
+      List<ElfSectionsAndSymbols.SymbolEntry> publishedSymbols) {
+    Set<String> rebuiltNames = new HashSet<>();
+    addressMap.rebuiltBlocks.sections.symbols().stream()
+        .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
+        .forEach(
+            symbol -> rebuiltNames.add(ElfBlockAddressGuesser.stripRustcHashes(symbol.name())));
+    return publishedSymbols.stream()
+        .filter(symbol -> !publishedImage.accountedBytes.get((int) symbol.start()))
+        .map(ElfSectionsAndSymbols.SymbolEntry::name)
+        .filter(name -> !rebuiltNames.contains(ElfBlockAddressGuesser.stripRustcHashes(name)))
         .distinct()
         .sorted()
-        .limit(MAX_NAMES)
+        .limit(MAX_REPORTED_FUNCTION_NAMES)
         .toList();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Data is never cut into objects. A pointer to the end of one object is also a pointer to the
 /// next, so moving them apart could change what the code does.
 final class ElfFunctionAndDataBlocks {
-  record Block(String name, long start, long size, long align, boolean code) {
+  record Block(String name, long start, long size, long alignment, boolean isCode) {
     long end() {
       return start + size;
     }
@@ -31,9 +31,10 @@ final class ElfFunctionAndDataBlocks {
   }
 
   /// An address that the linker filled in.
-  record Link(boolean relative, boolean direct, ElfSectionsAndSymbols.Label target) {}
+  record LinkTimeRelocation(
+      boolean isRelative, boolean isDirect, ElfSectionsAndSymbols.SymbolEntry target) {}
 
-  private static final Set<String> TABLES =
+  private static final Set<String> METADATA_SECTION_NAMES =
       Set.of(
           ".hash",
           ".gnu.hash",
@@ -49,18 +50,18 @@ final class ElfFunctionAndDataBlocks {
           ".relro_padding");
 
   final NavigableMap<Long, Block> functions = new TreeMap<>();
-  final NavigableMap<Long, Block> data = new TreeMap<>();
-  final NavigableMap<Long, Link> links = new TreeMap<>();
+  final NavigableMap<Long, Block> dataBlocks = new TreeMap<>();
+  final NavigableMap<Long, LinkTimeRelocation> linkTimeRelocations = new TreeMap<>();
 
   /// Data whose end has a symbol, such as `__stop_hooks`. The next section can start there too.
-  final Map<Long, Block> namedEnds = new HashMap<>();
+  final Map<Long, Block> dataBlocksByEndSymbol = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
-  private final Map<Integer, Block> dataOfSection = new HashMap<>();
-  private final BitSet stubs = new BitSet();
-  private final BitSet slots = new BitSet();
-  private final BitSet code = new BitSet();
-  private final BitSet skipped = new BitSet();
+  private final Map<Integer, Block> dataBlocksBySectionIndex = new HashMap<>();
+  private final BitSet pltAddresses = new BitSet();
+  private final BitSet gotAddresses = new BitSet();
+  private final BitSet codeAddresses = new BitSet();
+  private final BitSet startupPaddingAddresses = new BitSet();
   private final ElfSharedLibrary library;
   private final ElfMemoryImage image;
 
@@ -71,176 +72,188 @@ final class ElfFunctionAndDataBlocks {
     var headers = sections.headers();
     require(headers.size() <= 1000, UNSUPPORTED, "more than 1,000 sections");
     for (var header : headers) {
-      if (header.type() == ElfSectionsAndSymbols.RELOCATIONS
-          && !header.mapped()
+      if (header.type() == ElfSectionsAndSymbols.SHT_RELA
+          && !header.isMapped()
           && header.info() < headers.size()) {
         var target = headers.get((int) header.info());
-        if (target.mapped() && !TABLES.contains(target.name())) {
-          readLinks(header);
+        if (target.isMapped() && !METADATA_SECTION_NAMES.contains(target.name())) {
+          readLinkTimeRelocations(header);
         }
       }
     }
-    require(!sections.labels().isEmpty(), REBUILT_WITHOUT_STRUCTURE, "");
+    require(!sections.symbols().isEmpty(), REBUILT_WITHOUT_STRUCTURE, "");
     for (int i = 0; i < headers.size(); i++) {
       var header = headers.get(i);
-      if (!header.mapped()
-          || header.type() == ElfSectionsAndSymbols.NOTES
-          || TABLES.contains(header.name())) {
+      if (!header.isMapped()
+          || header.type() == ElfSectionsAndSymbols.SHT_NOTE
+          || METADATA_SECTION_NAMES.contains(header.name())) {
         continue;
       }
       require(
-          image.has(
+          image.isMapped(
               header.start(),
               header.size(),
-              header.code() ? ElfMemoryImage.EXECUTE : ElfMemoryImage.READ),
+              header.isExecutable() ? ElfMemoryImage.EXECUTE : ElfMemoryImage.READ),
           MALFORMED,
           header.name());
       switch (header.name()) {
-        case ".plt", ".plt.got", ".plt.sec" -> stubs.set((int) header.start(), (int) header.end());
-        case ".got", ".got.plt" -> slots.set((int) header.start(), (int) header.end());
+        case ".plt", ".plt.got", ".plt.sec" ->
+            pltAddresses.set((int) header.start(), (int) header.end());
+        case ".got", ".got.plt" -> gotAddresses.set((int) header.start(), (int) header.end());
         default -> {
-          if (header.code()) {
-            cutCode(header, i);
+          if (header.isExecutable()) {
+            splitIntoFunctions(header, i);
           } else {
-            addData(header, i);
+            addDataBlock(header, i);
           }
         }
       }
     }
   }
 
-  private void readLinks(ElfSectionsAndSymbols.Header table) {
-    for (long at = table.offset(); at < table.offset() + table.size(); at += 24) {
-      int type = (int) image.raw(at + 8, 4);
-      long symbol = image.raw(at + 12, 4);
-      require(symbol < sections.labels().size(), REBUILT_WITHOUT_STRUCTURE, "");
+  private void readLinkTimeRelocations(ElfSectionsAndSymbols.SectionHeader table) {
+    for (long entryOffset = table.fileOffset();
+        entryOffset < table.fileOffset() + table.size();
+        entryOffset += 24) {
+      int type = (int) image.readAtOffset(entryOffset + 8, 4);
+      long symbolIndex = image.readAtOffset(entryOffset + 12, 4);
+      require(symbolIndex < sections.symbols().size(), REBUILT_WITHOUT_STRUCTURE, "");
       switch (type) {
         // Nothing, or an offset in thread-local storage, which must stay the same.
         case 0, 17, 21 -> {}
         // A pointer, or 32 bits relative to the place: direct, or through the PLT or the GOT.
         case 1, 2, 4, 9, 19, 20, 22, 41, 42 ->
-            links.put(
-                image.raw(at, 8),
-                new Link(type != 1, type <= 2, sections.labels().get((int) symbol)));
+            linkTimeRelocations.put(
+                image.readAtOffset(entryOffset, 8),
+                new LinkTimeRelocation(
+                    type != 1, type <= 2, sections.symbols().get((int) symbolIndex)));
         default -> throw new ElfProofFailedException(UNSUPPORTED, "relocation of type " + type);
       }
     }
   }
 
-  private void cutCode(ElfSectionsAndSymbols.Header header, int index) {
-    code.set((int) header.start(), (int) header.end());
-    long at = header.start();
-    for (var label :
-        sections.labels().stream()
-            .filter(label -> label.section() == index && label.function() && label.size() > 0)
-            .sorted(Comparator.comparingLong(ElfSectionsAndSymbols.Label::start))
+  private void splitIntoFunctions(ElfSectionsAndSymbols.SectionHeader header, int sectionIndex) {
+    codeAddresses.set((int) header.start(), (int) header.end());
+    long nextAddress = header.start();
+    for (var symbol :
+        sections.symbols().stream()
+            .filter(symbol ->
+                symbol.sectionIndex() == sectionIndex && symbol.isFunction() && symbol.size() > 0)
+            .sorted(Comparator.comparingLong(ElfSectionsAndSymbols.SymbolEntry::start))
             .toList()) {
       require(
-          label.start() >= header.start() && label.size() <= header.end() - label.start(),
+          symbol.start() >= header.start() && symbol.size() <= header.end() - symbol.start(),
           MALFORMED,
-          label.name());
-      if (label.start() >= at && !image.explained.get((int) label.start())) {
-        addUnnamed(header, at, label.start());
-        addFunction(label.name(), header, label.start(), label.size());
-        at = label.start() + label.size();
+          symbol.name());
+      if (symbol.start() >= nextAddress && !image.accountedBytes.get((int) symbol.start())) {
+        addUnnamedFunctions(header, nextAddress, symbol.start());
+        addFunction(symbol.name(), header, symbol.start(), symbol.size());
+        nextAddress = symbol.start() + symbol.size();
       }
     }
-    addUnnamed(header, at, header.end());
+    addUnnamedFunctions(header, nextAddress, header.end());
   }
 
-  private void addUnnamed(ElfSectionsAndSymbols.Header header, long from, long to) {
-    BitSet known = image.explained.get((int) from, (int) to);
-    for (int at = known.nextClearBit(0); from + at < to; ) {
-      int next = known.nextSetBit(at);
-      int end = next < 0 ? (int) (to - from) : next;
-      if (ElfPaddingValidator.skip(image, from + at, from + end) < from + end) {
+  private void addUnnamedFunctions(ElfSectionsAndSymbols.SectionHeader header, long from, long to) {
+    BitSet accountedBytes = image.accountedBytes.get((int) from, (int) to);
+    for (int offset = accountedBytes.nextClearBit(0); from + offset < to; ) {
+      int nextAccountedOffset = accountedBytes.nextSetBit(offset);
+      int end = nextAccountedOffset < 0 ? (int) (to - from) : nextAccountedOffset;
+      if (ElfPaddingValidator.skipPadding(image, from + offset, from + end) < from + end) {
         addFunction(
-            header.name() + "+0x" + Long.toHexString(from + at - header.start()),
+            header.name() + "+0x" + Long.toHexString(from + offset - header.start()),
             header,
-            from + at,
-            end - at);
+            from + offset,
+            end - offset);
       }
-      at = known.nextClearBit(end);
+      offset = accountedBytes.nextClearBit(end);
     }
   }
 
   private void addFunction(
-      String name, ElfSectionsAndSymbols.Header header, long start, long size) {
-    functions.put(start, new Block(name, start, size, Math.min(16, header.align()), true));
+      String name, ElfSectionsAndSymbols.SectionHeader header, long start, long size) {
+    functions.put(start, new Block(name, start, size, Math.min(16, header.alignment()), true));
   }
 
-  private void addData(ElfSectionsAndSymbols.Header header, int index) {
+  private void addDataBlock(ElfSectionsAndSymbols.SectionHeader header, int sectionIndex) {
     // Start-up code keeps its handle and its flag at the start of a section.
-    long start = image.explained.nextClearBit((int) header.start());
-    if (library.startUp().roles.containsKey(header.start())) {
-      long after = start;
-      long first =
-          sections.labels().stream()
-              .filter(label -> label.section() == index && label.start() >= after)
-              .mapToLong(ElfSectionsAndSymbols.Label::start)
+    long start = image.accountedBytes.nextClearBit((int) header.start());
+    if (library.startupCode().rolesByAddress.containsKey(header.start())) {
+      long startupDataEnd = start;
+      long firstSymbolAddress =
+          sections.symbols().stream()
+              .filter(symbol ->
+                  symbol.sectionIndex() == sectionIndex && symbol.start() >= startupDataEnd)
+              .mapToLong(ElfSectionsAndSymbols.SymbolEntry::start)
               .min()
-              .orElse(after);
-      if (first - after < Math.min(header.align(), ElfMemoryImage.PAGE)
-          && first <= header.end()
-          && blank(after, first)) {
-        skipped.set((int) after, (int) first);
-        start = first;
+              .orElse(startupDataEnd);
+      if (firstSymbolAddress - startupDataEnd
+              < Math.min(header.alignment(), ElfMemoryImage.PAGE_BYTES)
+          && firstSymbolAddress <= header.end()
+          && isAllZeros(startupDataEnd, firstSymbolAddress)) {
+        startupPaddingAddresses.set((int) startupDataEnd, (int) firstSymbolAddress);
+        start = firstSymbolAddress;
       }
     }
     if (start < header.end()) {
-      var block = new Block(header.name(), start, header.end() - start, header.align(), false);
-      data.put(start, block);
-      dataOfSection.put(index, block);
-      if (sections.labels().stream()
-          .anyMatch(label -> label.section() == index && label.start() == block.end())) {
-        namedEnds.put(block.end(), block);
+      var block = new Block(header.name(), start, header.end() - start, header.alignment(), false);
+      dataBlocks.put(start, block);
+      dataBlocksBySectionIndex.put(sectionIndex, block);
+      if (sections.symbols().stream()
+          .anyMatch(
+              symbol -> symbol.sectionIndex() == sectionIndex && symbol.start() == block.end())) {
+        dataBlocksByEndSymbol.put(block.end(), block);
       }
     }
   }
 
-  boolean blank(long from, long to) {
-    for (long at = from; at < to; at++) {
-      if (image.read(at, 1) != 0) {
+  boolean isAllZeros(long from, long to) {
+    for (long address = from; address < to; address++) {
+      if (image.readUnsigned(address, 1) != 0) {
         return false;
       }
     }
-    return !library.relocations().touches(from, to - from);
+    return !library.relocations().overlaps(from, to - from);
   }
 
   /// Whether the address is in the gap after the start-up code's data, which no block covers.
-  boolean isSkipped(long address) {
-    return in(skipped, address);
+  boolean isStartupPadding(long address) {
+    return containsAddress(startupPaddingAddresses, address);
   }
 
   /// Whether the linker filled in a distance there.
-  boolean isDistance(long address) {
-    Link link = links.get(address);
-    return link != null && link.relative;
+  boolean holdsRelativeOffset(long address) {
+    LinkTimeRelocation relocation = linkTimeRelocations.get(address);
+    return relocation != null && relocation.isRelative;
   }
 
-  boolean isStub(long address) {
-    return in(stubs, address);
+  boolean isInPlt(long address) {
+    return containsAddress(pltAddresses, address);
   }
 
-  boolean isSlot(long address) {
-    return in(slots, address);
+  boolean isInGot(long address) {
+    return containsAddress(gotAddresses, address);
   }
 
-  private static boolean in(BitSet set, long address) {
-    return address >= 0 && address < set.length() && set.get((int) address);
+  private static boolean containsAddress(BitSet addresses, long address) {
+    return address >= 0 && address < addresses.length() && addresses.get((int) address);
   }
 
   /// The data that a link names. The address itself can lie outside, as in `array - 1`.
-  @Nullable Block namedData(@Nullable Link link) {
-    return link == null || !link.direct || link.target.name().equals("__dso_handle")
+  @Nullable Block findTargetDataBlock(@Nullable LinkTimeRelocation relocation) {
+    return relocation == null
+            || !relocation.isDirect
+            || relocation.target.name().equals("__dso_handle")
         ? null
-        : dataOfSection.get(link.target.section());
+        : dataBlocksBySectionIndex.get(relocation.target.sectionIndex());
   }
 
   /// The block that holds the address or ends at it.
   @Nullable Block blockAt(long address) {
-    var entry = data.floorEntry(address);
-    if (entry == null || address > entry.getValue().end() || in(code, address)) {
+    var entry = dataBlocks.floorEntry(address);
+    if (entry == null
+        || address > entry.getValue().end()
+        || containsAddress(codeAddresses, address)) {
       entry = functions.floorEntry(address);
     }
     return entry != null && address <= entry.getValue().end() ? entry.getValue() : null;

@@ -9,93 +9,109 @@ import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
 /// Checks that functions keep their order, alignment and distances, and what runs after each.
 final class ElfFunctionLayoutComparer {
-  private static final int WIDE_ALIGNMENT = 32;
+  private static final int WIDE_ALIGNMENT_BYTES = 32;
 
   private ElfFunctionLayoutComparer() {}
 
-  static void check(PublishedToRebuiltAddressMap pair) {
-    ElfMemoryImage rebuilt = pair.rebuilt.image();
-    boolean wide =
-        pair.structure.sections.headers().stream()
-            .anyMatch(header -> header.code() && header.align() >= WIDE_ALIGNMENT);
-    long lastEnd = 0;
-    long lastShift = 0;
-    boolean resized = false;
-    for (RebuiltX86FunctionLayout code : pair.functions) {
-      Block block = code.block();
-      long shift = pair.shifts.getOrDefault(block, -block.end());
-      String where = "position of " + block.name();
+  static void check(PublishedToRebuiltAddressMap addressMap) {
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    boolean hasWideAlignment =
+        addressMap.rebuiltBlocks.sections.headers().stream()
+            .anyMatch(
+                header -> header.isExecutable() && header.alignment() >= WIDE_ALIGNMENT_BYTES);
+    long previousEnd = 0;
+    long previousShift = 0;
+    boolean wasPreviousResized = false;
+    for (RebuiltX86FunctionLayout function : addressMap.functions) {
+      Block block = function.block();
+      long shift = addressMap.addressShifts.getOrDefault(block, -block.end());
+      String location = "position of " + block.name();
       require(
-          block.start() + shift >= lastEnd + lastShift
-              && shift % block.align() == 0
-              && pair.published
+          block.start() + shift >= previousEnd + previousShift
+              && shift % block.alignment() == 0
+              && addressMap
+                  .publishedLibrary
                   .image()
-                  .has(block.start() + shift, pair.publishedSize(block), ElfMemoryImage.EXECUTE),
+                  .isMapped(
+                      block.start() + shift,
+                      addressMap.publishedSize(block),
+                      ElfMemoryImage.EXECUTE),
           LINKING,
-          where);
+          location);
       // Assembly can use the distance between neighbours as a plain number.
-      boolean realigned =
-          wide && block.start() % WIDE_ALIGNMENT == 0 && shift % WIDE_ALIGNMENT == 0;
+      boolean isRealigned =
+          hasWideAlignment
+              && block.start() % WIDE_ALIGNMENT_BYTES == 0
+              && shift % WIDE_ALIGNMENT_BYTES == 0;
       require(
-          shift == lastShift
-              || realigned
-              || resized
-              || !onlyPadding(rebuilt, lastEnd, block.start()),
+          shift == previousShift
+              || isRealigned
+              || wasPreviousResized
+              || !isOnlyPadding(rebuiltImage, previousEnd, block.start()),
           LINKING,
-          where);
-      if (!pair.rewritten.containsKey(block)) {
-        checkNeighbours(pair, code, shift, where);
+          location);
+      if (!addressMap.rewrittenFunctionSizes.containsKey(block)) {
+        checkNeighbours(addressMap, function, shift, location);
       }
-      resized = pair.publishedSize(block) != block.size();
-      lastEnd = block.end();
-      lastShift = shift + pair.publishedSize(block) - block.size();
+      wasPreviousResized = addressMap.publishedSize(block) != block.size();
+      previousEnd = block.end();
+      previousShift = shift + addressMap.publishedSize(block) - block.size();
     }
   }
 
   private static void checkNeighbours(
-      PublishedToRebuiltAddressMap pair, RebuiltX86FunctionLayout code, long shift, String where) {
-    for (Reference reference : code.references()) {
+      PublishedToRebuiltAddressMap addressMap,
+      RebuiltX86FunctionLayout function,
+      long shift,
+      String location) {
+    for (Reference reference : function.references()) {
       // The assembler fills in the distance to a function of the same source file.
-      boolean toFunction =
-          !pair.rewritten.isEmpty() && pair.structure.functions.containsKey(reference.target());
+      boolean mayTargetMovedFunction =
+          !addressMap.rewrittenFunctionSizes.isEmpty()
+              && addressMap.rebuiltBlocks.functions.containsKey(reference.target());
       require(
-          toFunction
-              || pair.structure.links.containsKey((long) reference.field())
-              || pair.follow(reference, shift) == reference.target() + shift,
+          mayTargetMovedFunction
+              || addressMap.rebuiltBlocks.linkTimeRelocations.containsKey(
+                  (long) reference.operandAddress())
+              || addressMap.readPublishedTarget(reference, shift) == reference.target() + shift,
           LINKING,
-          where);
+          location);
     }
     require(
-        code.end() == RebuiltX86FunctionLayout.End.STOPS || sameFollower(pair, code, shift),
+        function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.STOPS
+            || fallsThroughToSameCode(addressMap, function, shift),
         LINKING,
-        "end of " + code.block().name());
+        "end of " + function.block().name());
   }
 
-  private static boolean onlyPadding(ElfMemoryImage image, long from, long to) {
-    return image.has(from, to - from, ElfMemoryImage.EXECUTE)
-        && ElfPaddingValidator.skip(image, from, to) == to;
+  private static boolean isOnlyPadding(ElfMemoryImage image, long from, long to) {
+    return image.isMapped(from, to - from, ElfMemoryImage.EXECUTE)
+        && ElfPaddingValidator.skipPadding(image, from, to) == to;
   }
 
-  private static boolean sameFollower(
-      PublishedToRebuiltAddressMap pair, RebuiltX86FunctionLayout code, long shift) {
-    ElfMemoryImage rebuilt = pair.rebuilt.image();
-    ElfMemoryImage published = pair.published.image();
-    long ours = ElfPaddingValidator.afterNoOperations(rebuilt, code.block().end());
-    long theirs = ElfPaddingValidator.afterNoOperations(published, code.block().end() + shift);
-    if (pair.structure.functions.containsKey(ours)) {
-      Block follower = pair.structure.functions.get(ours);
-      return (code.end() == RebuiltX86FunctionLayout.End.CALLS
-              && pair.rewritten.containsKey(follower))
-          ? Objects.equals(pair.shifts.get(follower), theirs - ours)
-          : pair.same(0, ours, theirs);
+  private static boolean fallsThroughToSameCode(
+      PublishedToRebuiltAddressMap addressMap, RebuiltX86FunctionLayout function, long shift) {
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
+    long rebuiltNextAddress = ElfPaddingValidator.skipNops(rebuiltImage, function.block().end());
+    long publishedNextAddress =
+        ElfPaddingValidator.skipNops(publishedImage, function.block().end() + shift);
+    if (addressMap.rebuiltBlocks.functions.containsKey(rebuiltNextAddress)) {
+      Block nextFunction = addressMap.rebuiltBlocks.functions.get(rebuiltNextAddress);
+      return (function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.CALLS
+              && addressMap.rewrittenFunctionSizes.containsKey(nextFunction))
+          ? Objects.equals(
+              addressMap.addressShifts.get(nextFunction), publishedNextAddress - rebuiltNextAddress)
+          : addressMap.addressesCorrespond(0, rebuiltNextAddress, publishedNextAddress);
     }
     // Start-up code may follow, in any form. A compiler ends with a call only if it never returns.
-    return isTrap(rebuilt, ours)
-        ? isTrap(published, theirs)
-        : code.end() == RebuiltX86FunctionLayout.End.CALLS;
+    return isTrap(rebuiltImage, rebuiltNextAddress)
+        ? isTrap(publishedImage, publishedNextAddress)
+        : function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.CALLS;
   }
 
   private static boolean isTrap(ElfMemoryImage image, long address) {
-    return image.has(address, 1, ElfMemoryImage.EXECUTE) && image.read(address, 1) == 0xcc;
+    return image.isMapped(address, 1, ElfMemoryImage.EXECUTE)
+        && image.readUnsigned(address, 1) == 0xcc;
   }
 }

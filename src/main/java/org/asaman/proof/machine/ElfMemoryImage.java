@@ -14,115 +14,130 @@ import org.jspecify.annotations.Nullable;
 
 /// An ELF file as the loader maps it, with an account of the bytes that the proof has explained.
 final class ElfMemoryImage {
-  static final int LOAD = 1;
-  static final int DYNAMIC = 2;
-  static final int NOTE = 4;
-  static final int TLS = 7;
-  static final int PHDR = 6;
-  static final int EH_FRAME = 0x6474e550;
-  static final int STACK = 0x6474e551;
-  static final int RELRO = 0x6474e552;
-  static final int PROPERTY = 0x6474e553;
+  static final int PT_LOAD = 1;
+  static final int PT_DYNAMIC = 2;
+  static final int PT_NOTE = 4;
+  static final int PT_TLS = 7;
+  static final int PT_PHDR = 6;
+  static final int PT_GNU_EH_FRAME = 0x6474e550;
+  static final int PT_GNU_STACK = 0x6474e551;
+  static final int PT_GNU_RELRO = 0x6474e552;
+  static final int PT_GNU_PROPERTY = 0x6474e553;
   static final int EXECUTE = 1;
   static final int WRITE = 2;
   static final int READ = 4;
-  static final int PAGE = 4096;
+  static final int PAGE_BYTES = 4096;
   private static final long MAX_ADDRESS = 1 << 29;
 
-  record Segment(int type, int flags, long offset, long start, long stored, long size, long align) {
+  record Segment(
+      int type,
+      int flags,
+      long fileOffset,
+      long start,
+      long fileSize,
+      long memorySize,
+      long alignment) {
     long end() {
-      return start + size;
+      return start + memorySize;
     }
 
-    boolean holds(long address, long length) {
+    boolean contains(long address, long length) {
       return address >= start && length >= 0 && length <= end() - address;
     }
   }
 
-  final byte[] file;
+  final byte[] fileBytes;
   final List<Segment> segments = new ArrayList<>();
-  final List<Segment> loads = new ArrayList<>();
-  final BitSet explained = new BitSet();
+  final List<Segment> loadSegments = new ArrayList<>();
+  final BitSet accountedBytes = new BitSet();
   private final PublishedOrRebuilt side;
-  private long textBudget;
+  private long remainingStringBytes;
 
-  ElfMemoryImage(byte[] file, PublishedOrRebuilt side) {
+  ElfMemoryImage(byte[] fileBytes, PublishedOrRebuilt side) {
     this.side = side;
-    this.file = file;
-    textBudget = 4L * file.length;
-    require(file.length >= 64 && raw(0, 6) == 0x0102464c457fL && raw(18, 2) == 62, NOT_X86_64, "");
+    this.fileBytes = fileBytes;
+    remainingStringBytes = 4L * fileBytes.length;
     require(
-        raw(6, 1) == 1
-            && (raw(7, 1) == 0 || raw(7, 1) == 3)
-            && raw(8, 8) == 0
-            && raw(16, 2) == 3
-            && raw(20, 4) == 1
-            && raw(48, 4) == 0
-            && raw(52, 2) == 64
-            && raw(54, 2) == 56
-            && raw(56, 2) <= 32,
+        fileBytes.length >= 64
+            && readAtOffset(0, 6) == 0x0102464c457fL
+            && readAtOffset(18, 2) == 62,
+        NOT_X86_64,
+        "");
+    require(
+        readAtOffset(6, 1) == 1
+            && (readAtOffset(7, 1) == 0 || readAtOffset(7, 1) == 3)
+            && readAtOffset(8, 8) == 0
+            && readAtOffset(16, 2) == 3
+            && readAtOffset(20, 4) == 1
+            && readAtOffset(48, 4) == 0
+            && readAtOffset(52, 2) == 64
+            && readAtOffset(54, 2) == 56
+            && readAtOffset(56, 2) <= 32,
         UNSUPPORTED,
         "ELF header");
-    for (int i = 0; i < raw(56, 2); i++) {
-      readSegment(raw(32, 8) + 56L * i);
+    for (int i = 0; i < readAtOffset(56, 2); i++) {
+      readSegment(readAtOffset(32, 8) + 56L * i);
     }
     require(
-        !loads.isEmpty() && loads.getFirst().start == 0 && loads.getFirst().offset == 0,
+        !loadSegments.isEmpty()
+            && loadSegments.getFirst().start == 0
+            && loadSegments.getFirst().fileOffset == 0,
         UNSUPPORTED,
         "first segment");
   }
 
-  private void readSegment(long at) {
-    var next =
+  private void readSegment(long headerOffset) {
+    var segment =
         new Segment(
-            (int) raw(at, 4),
-            (int) raw(at + 4, 4),
-            size(at + 8),
-            size(at + 16),
-            size(at + 32),
-            size(at + 40),
-            size(at + 48));
+            (int) readAtOffset(headerOffset, 4),
+            (int) readAtOffset(headerOffset + 4, 4),
+            readBoundedField(headerOffset + 8),
+            readBoundedField(headerOffset + 16),
+            readBoundedField(headerOffset + 32),
+            readBoundedField(headerOffset + 40),
+            readBoundedField(headerOffset + 48));
     require(
-        next.start == raw(at + 24, 8)
-            && next.stored <= next.size
-            && next.end() <= MAX_ADDRESS
-            && Long.bitCount(next.align) <= 1,
+        segment.start == readAtOffset(headerOffset + 24, 8)
+            && segment.fileSize <= segment.memorySize
+            && segment.end() <= MAX_ADDRESS
+            && Long.bitCount(segment.alignment) <= 1,
         MALFORMED,
         "program header");
     require(
-        next.type == LOAD || next.type == NOTE || segment(next.type) == null,
+        segment.type == PT_LOAD || segment.type == PT_NOTE || findSegment(segment.type) == null,
         MALFORMED,
         "repeated program header");
-    segments.add(next);
-    if (next.type == LOAD) {
+    segments.add(segment);
+    if (segment.type == PT_LOAD) {
       // A segment that shares a page with an earlier one would replace its bytes.
       require(
-          next.offset + next.stored <= file.length
-              && next.align >= PAGE
-              && (next.start - next.offset) % PAGE == 0
-              && (loads.isEmpty() || next.start >= pageEnd(loads.getLast().end())),
+          segment.fileOffset + segment.fileSize <= fileBytes.length
+              && segment.alignment >= PAGE_BYTES
+              && (segment.start - segment.fileOffset) % PAGE_BYTES == 0
+              && (loadSegments.isEmpty()
+                  || segment.start >= roundUpToPage(loadSegments.getLast().end())),
           MALFORMED,
           "PT_LOAD");
       require(
-          next.flags == (READ | WRITE)
-              || ((next.flags & ~EXECUTE) == READ && next.stored == next.size),
+          segment.flags == (READ | WRITE)
+              || ((segment.flags & ~EXECUTE) == READ && segment.fileSize == segment.memorySize),
           UNSUPPORTED,
           "permissions of a segment");
-      loads.add(next);
+      loadSegments.add(segment);
     }
   }
 
-  private long size(long offset) {
-    long value = raw(offset, 8);
+  private long readBoundedField(long fileOffset) {
+    long value = readAtOffset(fileOffset, 8);
     require(value >= 0 && value <= MAX_ADDRESS, UNSUPPORTED, "a segment beyond 512 MiB");
     return value;
   }
 
-  static long pageEnd(long address) {
-    return (address + PAGE - 1) & -PAGE;
+  static long roundUpToPage(long address) {
+    return (address + PAGE_BYTES - 1) & -PAGE_BYTES;
   }
 
-  @Nullable Segment segment(int type) {
+  @Nullable Segment findSegment(int type) {
     for (Segment segment : segments) {
       if (segment.type == type) {
         return segment;
@@ -131,92 +146,102 @@ final class ElfMemoryImage {
     return null;
   }
 
-  private @Nullable Segment find(long address, long length) {
-    for (int i = 0; i < loads.size(); i++) {
-      if (loads.get(i).holds(address, length)) {
-        return loads.get(i);
+  private @Nullable Segment findLoadSegment(long address, long length) {
+    for (int i = 0; i < loadSegments.size(); i++) {
+      if (loadSegments.get(i).contains(address, length)) {
+        return loadSegments.get(i);
       }
     }
     return null;
   }
 
-  Segment load(long address, long length) {
-    Segment load = find(address, length);
-    if (load == null) {
+  Segment requireLoadSegment(long address, long length) {
+    Segment segment = findLoadSegment(address, length);
+    if (segment == null) {
       throw new ElfProofFailedException(MALFORMED, "address 0x" + Long.toHexString(address), side);
     }
-    return load;
+    return segment;
   }
 
-  boolean has(long address, long length, int permission) {
-    Segment load = find(address, length);
-    return load != null && (load.flags & permission) != 0;
+  boolean isMapped(long address, long length, int permission) {
+    Segment segment = findLoadSegment(address, length);
+    return segment != null && (segment.flags & permission) != 0;
   }
 
   /// Whether the byte can still be written when the loader is done.
   boolean staysWritable(long address) {
-    Segment relro = segment(RELRO);
-    return has(address, 1, WRITE)
-        && (relro == null || address < (relro.start & -PAGE) || address >= (relro.end() & -PAGE));
+    Segment relro = findSegment(PT_GNU_RELRO);
+    return isMapped(address, 1, WRITE)
+        && (relro == null
+            || address < (relro.start & -PAGE_BYTES)
+            || address >= (relro.end() & -PAGE_BYTES));
   }
 
   /// Where these bytes are in the file.
-  int offset(long address, long length) {
-    Segment load = load(address, length);
-    require(address + length <= load.start + load.stored, MALFORMED, "a table outside the file");
-    return (int) (address - load.start + load.offset);
+  int toFileOffset(long address, long length) {
+    Segment segment = requireLoadSegment(address, length);
+    require(
+        address + length <= segment.start + segment.fileSize,
+        MALFORMED,
+        "a table outside the file");
+    return (int) (address - segment.start + segment.fileOffset);
   }
 
   /// An unsigned number at an offset of the file.
-  long raw(long offset, int width) {
-    require(offset >= 0 && offset <= file.length - width, MALFORMED, "end of the file");
+  long readAtOffset(long fileOffset, int widthBytes) {
+    require(
+        fileOffset >= 0 && fileOffset <= fileBytes.length - widthBytes,
+        MALFORMED,
+        "end of the file");
     long value = 0;
-    for (int i = width - 1; i >= 0; i--) {
-      value = (value << 8) | (file[(int) offset + i] & 255);
+    for (int i = widthBytes - 1; i >= 0; i--) {
+      value = (value << 8) | (fileBytes[(int) fileOffset + i] & 255);
     }
     return value;
   }
 
   /// The string at an offset of the file. Overlapping strings cannot multiply the memory in use.
-  String rawText(long offset) {
+  String readStringAtOffset(long fileOffset) {
     int length = 0;
-    while (raw(offset + length, 1) != 0) {
+    while (readAtOffset(fileOffset + length, 1) != 0) {
       length++;
-      require(--textBudget > 0, UNSUPPORTED, "length of names");
+      require(--remainingStringBytes > 0, UNSUPPORTED, "length of names");
     }
-    return new String(file, (int) offset, length, ISO_8859_1);
+    return new String(fileBytes, (int) fileOffset, length, ISO_8859_1);
   }
 
   /// An unsigned number at an address, before relocation.
-  long read(long address, int width) {
-    Segment load = load(address, width);
-    int stored = Math.clamp(load.start + load.stored - address, 0, width);
-    return stored == 0 ? 0 : raw(address - load.start + load.offset, stored);
+  long readUnsigned(long address, int widthBytes) {
+    Segment segment = requireLoadSegment(address, widthBytes);
+    int bytesInFile = Math.clamp(segment.start + segment.fileSize - address, 0, widthBytes);
+    return bytesInFile == 0
+        ? 0
+        : readAtOffset(address - segment.start + segment.fileOffset, bytesInFile);
   }
 
-  long signed(long address, int width) {
-    return (read(address, width) << (64 - 8 * width)) >> (64 - 8 * width);
+  long readSigned(long address, int widthBytes) {
+    return (readUnsigned(address, widthBytes) << (64 - 8 * widthBytes)) >> (64 - 8 * widthBytes);
   }
 
-  String hex(long address, long length) {
-    int from = offset(address, length);
-    return HexFormat.of().formatHex(file, from, from + (int) length);
+  String readHex(long address, long length) {
+    int startOffset = toFileOffset(address, length);
+    return HexFormat.of().formatHex(fileBytes, startOffset, startOffset + (int) length);
   }
 
   /// Records that the bytes have one meaning. No byte may have two.
-  void explain(long address, long length) {
-    var _ = load(address, length);
-    if (!explained.get((int) address, (int) (address + length)).isEmpty()) {
+  void markAccounted(long address, long length) {
+    var _ = requireLoadSegment(address, length);
+    if (!accountedBytes.get((int) address, (int) (address + length)).isEmpty()) {
       throw new ElfProofFailedException(
           UNEXPLAINED_BYTES, "two uses of 0x" + Long.toHexString(address));
     }
-    explained.set((int) address, (int) (address + length));
+    accountedBytes.set((int) address, (int) (address + length));
   }
 
   /// Ends the step with a cause that is about this file.
-  void require(boolean holds, ElfEquivalenceResult.Cause reason, String where) {
-    if (!holds) {
-      throw new ElfProofFailedException(reason, where, side);
+  void require(boolean condition, ElfEquivalenceResult.Cause reason, String location) {
+    if (!condition) {
+      throw new ElfProofFailedException(reason, location, side);
     }
   }
 }

@@ -11,7 +11,7 @@ import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
 /// Checks that the bytes which nothing explains are only padding.
 final class ElfPaddingValidator {
-  private static final List<byte[]> NO_OPERATIONS =
+  private static final List<byte[]> NOP_ENCODINGS =
       Arrays.stream(
               "90 0f1f00 0f1f4000 0f1f440000 0f1f8000000000 0f1f840000000000 2e0f1f840000000000"
                   .split(" "))
@@ -21,104 +21,131 @@ final class ElfPaddingValidator {
   private ElfPaddingValidator() {}
 
   /// The length of the usual no-operation instruction here, or 0.
-  static int noOperation(ElfMemoryImage image, long address, long end) {
-    long at = address;
-    while (at < end && at < address + 6 && image.read(at, 1) == 0x66) {
-      at++;
+  static int nopLengthAt(ElfMemoryImage image, long address, long end) {
+    long position = address;
+    while (position < end && position < address + 6 && image.readUnsigned(position, 1) == 0x66) {
+      position++;
     }
-    int from = image.offset(at, end - at);
-    for (byte[] form : NO_OPERATIONS) {
-      if (at + form.length <= end
-          && Arrays.equals(form, 0, form.length, image.file, from, from + form.length)) {
-        return (int) (at - address) + form.length;
+    int fileOffset = image.toFileOffset(position, end - position);
+    for (byte[] encoding : NOP_ENCODINGS) {
+      if (position + encoding.length <= end
+          && Arrays.equals(
+              encoding,
+              0,
+              encoding.length,
+              image.fileBytes,
+              fileOffset,
+              fileOffset + encoding.length)) {
+        return (int) (position - address) + encoding.length;
       }
     }
     return 0;
   }
 
   /// The length of one piece of padding between functions, or 0.
-  static int step(ElfMemoryImage image, long address, long end) {
-    long first = image.read(address, 1);
-    return first == 0 || first == 0xcc ? 1 : noOperation(image, address, end);
+  static int paddingLengthAt(ElfMemoryImage image, long address, long end) {
+    long firstByte = image.readUnsigned(address, 1);
+    return firstByte == 0 || firstByte == 0xcc ? 1 : nopLengthAt(image, address, end);
   }
 
   /// The first address that is not padding between functions, or `end`.
-  static long skip(ElfMemoryImage image, long address, long end) {
-    long at = address;
-    while (at < end) {
-      int step = step(image, at, end);
-      if (step == 0) {
+  static long skipPadding(ElfMemoryImage image, long address, long end) {
+    long position = address;
+    while (position < end) {
+      int length = paddingLengthAt(image, position, end);
+      if (length == 0) {
         break;
       }
-      at += step;
+      position += length;
     }
-    return at;
+    return position;
   }
 
-  static long afterNoOperations(ElfMemoryImage image, long address) {
-    long end = image.load(address - 1, 1).end();
-    long at = address;
-    int step;
+  static long skipNops(ElfMemoryImage image, long address) {
+    long end = image.requireLoadSegment(address - 1, 1).end();
+    long position = address;
+    int length;
     do {
-      step = noOperation(image, at, end);
-      at += step;
-    } while (step > 0);
-    return at;
+      length = nopLengthAt(image, position, end);
+      position += length;
+    } while (length > 0);
+    return position;
   }
 
   /// Whether two functions that end here have the same padding, or no-operations in its place.
-  static boolean sameAfter(
-      ElfMemoryImage rebuilt, long ours, ElfMemoryImage published, long theirs) {
-    long length = skip(rebuilt, ours, rebuilt.load(ours - 1, 1).end()) - ours;
-    return published.has(theirs, length, ElfMemoryImage.EXECUTE)
-        && (rebuilt.hex(ours, length).equals(published.hex(theirs, length))
-            || (afterNoOperations(rebuilt, ours) == ours + length
-                && afterNoOperations(published, theirs) == theirs + length));
+  static boolean hasEquivalentPadding(
+      ElfMemoryImage rebuiltImage,
+      long rebuiltEnd,
+      ElfMemoryImage publishedImage,
+      long publishedEnd) {
+    long length =
+        skipPadding(
+                rebuiltImage, rebuiltEnd, rebuiltImage.requireLoadSegment(rebuiltEnd - 1, 1).end())
+            - rebuiltEnd;
+    return publishedImage.isMapped(publishedEnd, length, ElfMemoryImage.EXECUTE)
+        && (rebuiltImage
+                .readHex(rebuiltEnd, length)
+                .equals(publishedImage.readHex(publishedEnd, length))
+            || (skipNops(rebuiltImage, rebuiltEnd) == rebuiltEnd + length
+                && skipNops(publishedImage, publishedEnd) == publishedEnd + length));
   }
 
-  /// @param patchedFrom present if patchelf has moved tables, and filled their old places with a
-  ///   letter. Its own segments hold old section headers too, to which nothing refers.
-  static void checkRest(ElfMemoryImage image, OptionalLong patchedFrom) {
-    for (Segment load : image.loads) {
-      if (load.start() > patchedFrom.orElse(Long.MAX_VALUE)
-          && (load.flags() & ElfMemoryImage.WRITE) != 0) {
+  /// @param patchelfRegionStart present if patchelf has moved tables, and filled their old places
+  ///   with a letter. Its own segments hold old section headers too, to which nothing refers.
+  static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
+    for (Segment segment : image.loadSegments) {
+      if (segment.start() > patchelfRegionStart.orElse(Long.MAX_VALUE)
+          && (segment.flags() & ElfMemoryImage.WRITE) != 0) {
         continue;
       }
-      long end = load.start() + load.stored();
-      String fillers =
-          patchedFrom.isPresent() && (load.flags() & ElfMemoryImage.EXECUTE) == 0 ? "\0XZ" : "\0";
-      long at = image.explained.nextClearBit((int) load.start());
-      while (at < end) {
-        int next = image.explained.nextSetBit((int) at);
-        long stop = next < 0 ? end : Math.min(next, end);
-        if ((load.flags() & ElfMemoryImage.EXECUTE) != 0) {
-          at = skip(image, at, stop);
+      long end = segment.start() + segment.fileSize();
+      String allowedFillBytes =
+          patchelfRegionStart.isPresent() && (segment.flags() & ElfMemoryImage.EXECUTE) == 0
+              ? "\0XZ"
+              : "\0";
+      long position = image.accountedBytes.nextClearBit((int) segment.start());
+      while (position < end) {
+        int nextAccountedAddress = image.accountedBytes.nextSetBit((int) position);
+        long gapEnd = nextAccountedAddress < 0 ? end : Math.min(nextAccountedAddress, end);
+        if ((segment.flags() & ElfMemoryImage.EXECUTE) != 0) {
+          position = skipPadding(image, position, gapEnd);
         }
-        while (at < stop && fillers.indexOf((int) image.read(at, 1)) >= 0) {
-          at++;
+        while (position < gapEnd
+            && allowedFillBytes.indexOf((int) image.readUnsigned(position, 1)) >= 0) {
+          position++;
         }
-        require(at == stop, UNEXPLAINED_BYTES, "0x" + Long.toHexString(at));
-        at = image.explained.nextClearBit((int) stop);
+        require(position == gapEnd, UNEXPLAINED_BYTES, "0x" + Long.toHexString(position));
+        position = image.accountedBytes.nextClearBit((int) gapEnd);
       }
-      if ((load.flags() & ElfMemoryImage.WRITE) == 0) {
-        long last = load.offset() + load.stored();
-        checkMargin(image, load.offset() & -ElfMemoryImage.PAGE, load.offset(), load);
-        checkMargin(image, last, Math.min(ElfMemoryImage.pageEnd(last), image.file.length), load);
+      if ((segment.flags() & ElfMemoryImage.WRITE) == 0) {
+        long segmentEndOffset = segment.fileOffset() + segment.fileSize();
+        checkPageMargin(
+            image,
+            segment.fileOffset() & -ElfMemoryImage.PAGE_BYTES,
+            segment.fileOffset(),
+            segment);
+        checkPageMargin(
+            image,
+            segmentEndOffset,
+            Math.min(ElfMemoryImage.roundUpToPage(segmentEndOffset), image.fileBytes.length),
+            segment);
       }
     }
   }
 
   /// The loader maps whole pages, so it also maps what lies around a segment.
-  private static void checkMargin(ElfMemoryImage image, long from, long to, Segment around) {
-    for (long at = from; at < to; at++) {
-      long offset = at;
-      long value = image.raw(at, 1);
+  private static void checkPageMargin(
+      ElfMemoryImage image, long startOffset, long endOffset, Segment adjacentSegment) {
+    for (long position = startOffset; position < endOffset; position++) {
+      long offset = position;
+      long value = image.readAtOffset(position, 1);
       require(
           value == 0
-              || (value == 0xcc && (around.flags() & ElfMemoryImage.EXECUTE) != 0)
-              || image.loads.stream()
-                  .anyMatch(
-                      load -> offset >= load.offset() && offset < load.offset() + load.stored()),
+              || (value == 0xcc && (adjacentSegment.flags() & ElfMemoryImage.EXECUTE) != 0)
+              || image.loadSegments.stream()
+                  .anyMatch(segment ->
+                      offset >= segment.fileOffset()
+                          && offset < segment.fileOffset() + segment.fileSize()),
           UNEXPLAINED_BYTES,
           "the rest of a page");
     }

@@ -8,122 +8,136 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.asaman.proof.machine.ElfRelocationTable.Relocation;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.jspecify.annotations.Nullable;
 
 /// The procedure linkage table: the stubs through which code calls a symbol.
 final class ElfProcedureLinkageTable {
-  static final MachineCodeBytePattern STUB = new MachineCodeBytePattern("f30f1efa? f2? ff25 @slot");
-  private static final MachineCodeBytePattern LAZY =
+  static final MachineCodeBytePattern STUB_PATTERN =
+      new MachineCodeBytePattern("f30f1efa? f2? ff25 @slot");
+  private static final MachineCodeBytePattern LAZY_BINDING_PATTERN =
       new MachineCodeBytePattern("f30f1efa? 68 #index f2? e9 @head");
-  private static final MachineCodeBytePattern HEAD =
+  private static final MachineCodeBytePattern HEADER_PATTERN =
       new MachineCodeBytePattern("ff35 @module f2? ff25 @resolver");
 
   private final ElfMemoryImage image;
   private final ElfRelocationTable relocations;
-  private final Map<Long, String> stubs = new HashMap<>();
-  private final Set<String> symbols = new HashSet<>();
-  private long head = -1;
+  private final Map<Long, String> symbolsByStubAddress = new HashMap<>();
+  private final Set<String> symbolsWithStub = new HashSet<>();
+  private long headerAddress = -1;
 
   ElfProcedureLinkageTable(
-      ElfMemoryImage image, ElfDynamicSection dynamic, ElfRelocationTable relocations) {
+      ElfMemoryImage image, ElfDynamicSection dynamicSection, ElfRelocationTable relocations) {
     this.image = image;
     this.relocations = relocations;
-    long got = dynamic.get(ElfDynamicSection.Tag.PLTGOT);
-    if (dynamic.has(ElfDynamicSection.Tag.PLTGOT) || dynamic.has(ElfDynamicSection.Tag.JMPREL)) {
+    long gotAddress = dynamicSection.get(ElfDynamicSection.Tag.PLTGOT);
+    if (dynamicSection.has(ElfDynamicSection.Tag.PLTGOT)
+        || dynamicSection.has(ElfDynamicSection.Tag.JMPREL)) {
       require(
-          image.has(got, 24, ElfMemoryImage.WRITE)
-              && image.read(got + 8, 8) == 0
-              && image.read(got + 16, 8) == 0,
+          image.isMapped(gotAddress, 24, ElfMemoryImage.WRITE)
+              && image.readUnsigned(gotAddress + 8, 8) == 0
+              && image.readUnsigned(gotAddress + 16, 8) == 0,
           LINKING,
           "DT_PLTGOT");
-      image.explain(got, 24);
+      image.markAccounted(gotAddress, 24);
     }
-    for (int i = 0; i < relocations.lazy.size(); i++) {
-      long slot = relocations.lazy.get(i).address();
-      var entry = explain(LAZY, image.read(slot, 8));
-      require(entry.get("index") == i && (i == 0 || entry.get("head") == head), LINKING, "PLT");
-      head = entry.get("head");
-      relocations.useSlot(slot);
-      var stub = STUB.at(image, entry.start() - 6);
+    for (int i = 0; i < relocations.pltEntries.size(); i++) {
+      long gotSlot = relocations.pltEntries.get(i).address();
+      var entry = matchAndMarkAccounted(LAZY_BINDING_PATTERN, image.readUnsigned(gotSlot, 8));
       require(
-          stub == null || (stub.get("slot") == slot && symbol(stub.start()) != null),
+          entry.get("index") == i && (i == 0 || entry.get("head") == headerAddress),
+          LINKING,
+          "PLT");
+      headerAddress = entry.get("head");
+      relocations.markGotSlotUsed(gotSlot);
+      var stub = STUB_PATTERN.matchAt(image, entry.start() - 6);
+      require(
+          stub == null || (stub.get("slot") == gotSlot && resolveStub(stub.start()) != null),
           LINKING,
           "PLT");
     }
-    if (!relocations.lazy.isEmpty()) {
-      explainHead(got);
+    if (!relocations.pltEntries.isEmpty()) {
+      validateHeader(gotAddress);
     } else {
       // GNU ld writes the head after the initialiser even if no stub needs it.
-      long unused = dynamic.get(ElfDynamicSection.Tag.INIT) + 32;
-      if (HEAD.at(image, unused) != null) {
-        head = unused;
-        explainHead(got);
+      long unusedHeaderAddress = dynamicSection.get(ElfDynamicSection.Tag.INIT) + 32;
+      if (HEADER_PATTERN.matchAt(image, unusedHeaderAddress) != null) {
+        headerAddress = unusedHeaderAddress;
+        validateHeader(gotAddress);
       }
     }
   }
 
-  private void explainHead(long got) {
-    var match = explain(HEAD, head);
-    require(match.get("module") == got + 8 && match.get("resolver") == got + 16, LINKING, "PLT");
+  private void validateHeader(long gotAddress) {
+    var match = matchAndMarkAccounted(HEADER_PATTERN, headerAddress);
+    require(
+        match.get("module") == gotAddress + 8 && match.get("resolver") == gotAddress + 16,
+        LINKING,
+        "PLT");
   }
 
-  private MachineCodeBytePattern.Match explain(MachineCodeBytePattern template, long address) {
-    var match = template.at(image, address);
+  private MachineCodeBytePattern.Match matchAndMarkAccounted(
+      MachineCodeBytePattern pattern, long address) {
+    var match = pattern.matchAt(image, address);
     if (match == null) {
       throw new ElfProofFailedException(LINKING, "PLT");
     }
-    image.explain(address, match.end() - address);
+    image.markAccounted(address, match.end() - address);
     return match;
   }
 
   /// Explains the stub at this address and gives its symbol, or null if there is no stub.
-  @Nullable String symbol(long address) {
-    return stubs.computeIfAbsent(
+  @Nullable String resolveStub(long address) {
+    return symbolsByStubAddress.computeIfAbsent(
         address,
         _ -> {
-          var stub = STUB.at(image, address);
-          Relocation slot = stub == null ? null : relocations.all.get(stub.get("slot"));
+          var stub = STUB_PATTERN.matchAt(image, address);
+          Relocation slotRelocation =
+              stub == null ? null : relocations.entriesByAddress.get(stub.get("slot"));
           if (stub == null
-              || slot == null
-              || (slot.type() != ElfRelocationTable.JUMP_SLOT
-                  && slot.type() != ElfRelocationTable.GLOB_DAT)) {
+              || slotRelocation == null
+              || (slotRelocation.type() != ElfRelocationTable.R_X86_64_JUMP_SLOT
+                  && slotRelocation.type() != ElfRelocationTable.R_X86_64_GLOB_DAT)) {
             return null;
           }
           // Two stubs of one symbol would have two addresses, and one meaning.
-          if (!symbols.add(slot.symbol().key())) {
+          if (!symbolsWithStub.add(slotRelocation.symbol().versionedName())) {
             return null;
           }
-          image.explain(address, stub.end() - address);
-          relocations.useSlot(slot.address());
-          return slot.symbol().key();
+          image.markAccounted(address, stub.end() - address);
+          relocations.markGotSlotUsed(slotRelocation.address());
+          return slotRelocation.symbol().versionedName();
         });
   }
 
-  @Nullable String knownStub(long address) {
-    return stubs.get(address);
+  @Nullable String findCachedStubSymbol(long address) {
+    return symbolsByStubAddress.get(address);
   }
 
   /// Whether this is the unwind entry that GNU ld writes for its stubs.
-  boolean owns(Frame frame) {
-    if (!frame.common().rules().equals("zR 017810 0c07089001")) {
+  boolean isPltUnwindEntry(UnwindEntry frame) {
+    if (!frame.commonInfo().rules().equals("zR 017810 0c07089001")) {
       return false;
     }
-    if (frame.start() == head) {
+    if (frame.start() == headerAddress) {
       // The rule names the offset in a stub at which the stack has grown.
-      String afterPush =
-          !relocations.lazy.isEmpty() && image.read(head + 16, 1) == 0xf3 ? "9" : "b";
-      return frame.size() == 16L * (relocations.lazy.size() + 1)
-          && frame.rules().equals("0e10460e184a0f0b770880003f1a3" + afterPush + "2a332422");
+      String offsetAfterPushHex =
+          !relocations.pltEntries.isEmpty() && image.readUnsigned(headerAddress + 16, 1) == 0xf3
+              ? "9"
+              : "b";
+      return frame.size() == 16L * (relocations.pltEntries.size() + 1)
+          && frame
+              .rules()
+              .equals("0e10460e184a0f0b770880003f1a3" + offsetAfterPushHex + "2a332422");
     }
-    if (!stubs.containsKey(frame.start()) || !frame.rules().isEmpty()) {
+    if (!symbolsByStubAddress.containsKey(frame.start()) || !frame.rules().isEmpty()) {
       return false;
     }
-    int step = image.read(frame.start(), 1) == 0xf3 ? 16 : 8;
-    long at = frame.start();
-    while (at < frame.start() + frame.size() && stubs.containsKey(at)) {
-      at += step;
+    int stubBytes = image.readUnsigned(frame.start(), 1) == 0xf3 ? 16 : 8;
+    long address = frame.start();
+    while (address < frame.start() + frame.size() && symbolsByStubAddress.containsKey(address)) {
+      address += stubBytes;
     }
-    return frame.size() > 0 && at == frame.start() + frame.size();
+    return frame.size() > 0 && address == frame.start() + frame.size();
   }
 }

@@ -13,146 +13,178 @@ import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
 /// Compares the program headers and the notes.
 final class ElfProgramHeaderComparer {
-  private static final int INTERPRETER = 3;
-  private static final int BUILD_ID = 3;
-  private static final int PROPERTIES = 5;
+  private static final int PT_INTERP = 3;
+  private static final int NT_GNU_BUILD_ID = 3;
+  private static final int NT_GNU_PROPERTY_TYPE_0 = 5;
 
   private ElfProgramHeaderComparer() {}
 
   /// The part that needs no addresses of blocks.
-  static void explain(PublishedToRebuiltAddressMap pair) {
-    ElfMemoryImage image = pair.published.image();
-    ElfMemoryImage rebuilt = pair.rebuilt.image();
-    long table = image.raw(32, 8);
-    long size = 56L * image.segments.size();
-    require(table == 64 && image.offset(table, size) == table, LINKING, "moved program headers");
-    image.explain(table, size);
-    require(notes(image).equals(notes(rebuilt)), LINKING, "notes");
+  static void checkHeaderTableAndNotes(PublishedToRebuiltAddressMap addressMap) {
+    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    long tableOffset = publishedImage.readAtOffset(32, 8);
+    long size = 56L * publishedImage.segments.size();
+    require(
+        tableOffset == 64 && publishedImage.toFileOffset(tableOffset, size) == tableOffset,
+        LINKING,
+        "moved program headers");
+    publishedImage.markAccounted(tableOffset, size);
+    require(
+        readComparableNotes(publishedImage).equals(readComparableNotes(rebuiltImage)),
+        LINKING,
+        "notes");
   }
 
-  static void check(PublishedToRebuiltAddressMap pair) {
-    ElfMemoryImage image = pair.published.image();
-    ElfMemoryImage rebuilt = pair.rebuilt.image();
+  static void checkSegments(PublishedToRebuiltAddressMap addressMap) {
+    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
     for (int type :
         List.of(
-            INTERPRETER,
-            ElfMemoryImage.TLS,
-            ElfMemoryImage.STACK,
-            ElfMemoryImage.RELRO,
-            ElfMemoryImage.EH_FRAME)) {
+            PT_INTERP,
+            ElfMemoryImage.PT_TLS,
+            ElfMemoryImage.PT_GNU_STACK,
+            ElfMemoryImage.PT_GNU_RELRO,
+            ElfMemoryImage.PT_GNU_EH_FRAME)) {
       require(
-          (image.segment(type) == null) == (rebuilt.segment(type) == null), LINKING, name(type));
+          (publishedImage.findSegment(type) == null) == (rebuiltImage.findSegment(type) == null),
+          LINKING,
+          describeHeader(type));
     }
-    require(executable(image) == executable(rebuilt), LINKING, "executable segments");
-    long align = pair.structure.data.values().stream().mapToLong(Block::align).max().orElse(1);
-    for (Segment theirs : image.segments) {
-      Segment ours = Objects.requireNonNullElse(rebuilt.segment(theirs.type()), theirs);
-      boolean valid =
-          switch (theirs.type()) {
-            case ElfMemoryImage.LOAD -> theirs.align() >= align;
-            case ElfMemoryImage.STACK ->
-                theirs.flags() == ours.flags()
-                    && theirs.size() == ours.size()
-                    && theirs.start() == 0
-                    && theirs.offset() == 0;
-            case ElfMemoryImage.TLS ->
-                theirs.flags() == ours.flags()
-                    && theirs.size() == ours.size()
-                    && theirs.stored() == ours.stored()
-                    && theirs.align() == ours.align()
-                    && (theirs.start() - ours.start()) % Math.max(1, ours.align()) == 0
-                    && (ours.stored() == 0
-                        || (stored(image, theirs)
-                            && pair.same(0, ours.start(), theirs.start())
-                            && pair.same(
+    require(
+        countExecutableSegments(publishedImage) == countExecutableSegments(rebuiltImage),
+        LINKING,
+        "executable segments");
+    long maxDataAlignment =
+        addressMap.rebuiltBlocks.dataBlocks.values().stream()
+            .mapToLong(Block::alignment)
+            .max()
+            .orElse(1);
+    for (Segment publishedSegment : publishedImage.segments) {
+      Segment rebuiltSegment =
+          Objects.requireNonNullElse(
+              rebuiltImage.findSegment(publishedSegment.type()), publishedSegment);
+      boolean isValid =
+          switch (publishedSegment.type()) {
+            case ElfMemoryImage.PT_LOAD -> publishedSegment.alignment() >= maxDataAlignment;
+            case ElfMemoryImage.PT_GNU_STACK ->
+                publishedSegment.flags() == rebuiltSegment.flags()
+                    && publishedSegment.memorySize() == rebuiltSegment.memorySize()
+                    && publishedSegment.start() == 0
+                    && publishedSegment.fileOffset() == 0;
+            case ElfMemoryImage.PT_TLS ->
+                publishedSegment.flags() == rebuiltSegment.flags()
+                    && publishedSegment.memorySize() == rebuiltSegment.memorySize()
+                    && publishedSegment.fileSize() == rebuiltSegment.fileSize()
+                    && publishedSegment.alignment() == rebuiltSegment.alignment()
+                    && (publishedSegment.start() - rebuiltSegment.start())
+                            % Math.max(1, rebuiltSegment.alignment())
+                        == 0
+                    && (rebuiltSegment.fileSize() == 0
+                        || (hasConsistentFileOffset(publishedImage, publishedSegment)
+                            && addressMap.addressesCorrespond(
+                                0, rebuiltSegment.start(), publishedSegment.start())
+                            && addressMap.addressesCorrespond(
                                 0,
-                                ours.start() + ours.stored() - 1,
-                                theirs.start() + ours.stored() - 1)));
-            case ElfMemoryImage.RELRO -> protectsStartOfSegment(image, theirs);
-            case ElfMemoryImage.DYNAMIC ->
-                table(image, theirs, ours.flags())
-                    && image.has(theirs.start(), theirs.size(), ElfMemoryImage.WRITE);
-            case ElfMemoryImage.PHDR ->
-                table(image, theirs, ElfMemoryImage.READ)
-                    && theirs.start() == 64
-                    && theirs.size() == 56L * image.segments.size();
+                                rebuiltSegment.start() + rebuiltSegment.fileSize() - 1,
+                                publishedSegment.start() + rebuiltSegment.fileSize() - 1)));
+            case ElfMemoryImage.PT_GNU_RELRO ->
+                protectsStartOfSegment(publishedImage, publishedSegment);
+            case ElfMemoryImage.PT_DYNAMIC ->
+                isFileBackedWithFlags(publishedImage, publishedSegment, rebuiltSegment.flags())
+                    && publishedImage.isMapped(
+                        publishedSegment.start(),
+                        publishedSegment.memorySize(),
+                        ElfMemoryImage.WRITE);
+            case ElfMemoryImage.PT_PHDR ->
+                isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ)
+                    && publishedSegment.start() == 64
+                    && publishedSegment.memorySize() == 56L * publishedImage.segments.size();
             // A build ID is free bytes. Only a linker that maps all headers as code may put it
             // there.
-            case ElfMemoryImage.NOTE ->
-                table(image, theirs, ElfMemoryImage.READ)
-                    && (!image.has(theirs.start(), 1, ElfMemoryImage.EXECUTE)
-                        || rebuilt.has(0, 1, ElfMemoryImage.EXECUTE));
-            case ElfMemoryImage.EH_FRAME -> table(image, theirs, ElfMemoryImage.READ);
-            case ElfMemoryImage.PROPERTY ->
-                table(image, theirs, ElfMemoryImage.READ)
-                    && image.segments.stream()
+            case ElfMemoryImage.PT_NOTE ->
+                isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ)
+                    && (!publishedImage.isMapped(
+                            publishedSegment.start(), 1, ElfMemoryImage.EXECUTE)
+                        || rebuiltImage.isMapped(0, 1, ElfMemoryImage.EXECUTE));
+            case ElfMemoryImage.PT_GNU_EH_FRAME ->
+                isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ);
+            case ElfMemoryImage.PT_GNU_PROPERTY ->
+                isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ)
+                    && publishedImage.segments.stream()
                         .anyMatch(note ->
-                            note.type() == ElfMemoryImage.NOTE
-                                && note.start() == theirs.start()
-                                && note.size() == theirs.size());
+                            note.type() == ElfMemoryImage.PT_NOTE
+                                && note.start() == publishedSegment.start()
+                                && note.memorySize() == publishedSegment.memorySize());
             default -> false;
           };
-      require(valid, LINKING, name(theirs.type()));
+      require(isValid, LINKING, describeHeader(publishedSegment.type()));
     }
   }
 
-  private static String name(int type) {
+  private static String describeHeader(int type) {
     return "program header 0x" + Integer.toHexString(type);
   }
 
-  private static long executable(ElfMemoryImage image) {
-    return image.loads.stream()
-        .filter(load -> (load.flags() & ElfMemoryImage.EXECUTE) != 0)
+  private static long countExecutableSegments(ElfMemoryImage image) {
+    return image.loadSegments.stream()
+        .filter(loadSegment -> (loadSegment.flags() & ElfMemoryImage.EXECUTE) != 0)
         .count();
   }
 
-  private static boolean stored(ElfMemoryImage image, Segment segment) {
-    return image.offset(segment.start(), segment.stored()) == segment.offset();
+  private static boolean hasConsistentFileOffset(ElfMemoryImage image, Segment segment) {
+    return image.toFileOffset(segment.start(), segment.fileSize()) == segment.fileOffset();
   }
 
-  private static boolean table(ElfMemoryImage image, Segment segment, int flags) {
-    return segment.flags() == flags && segment.stored() == segment.size() && stored(image, segment);
+  private static boolean isFileBackedWithFlags(ElfMemoryImage image, Segment segment, int flags) {
+    return segment.flags() == flags
+        && segment.fileSize() == segment.memorySize()
+        && hasConsistentFileOffset(image, segment);
   }
 
   private static boolean protectsStartOfSegment(ElfMemoryImage image, Segment relro) {
-    Segment load = image.load(relro.start(), 1);
+    Segment loadSegment = image.requireLoadSegment(relro.start(), 1);
     return relro.flags() == ElfMemoryImage.READ
-        && (load.flags() & ElfMemoryImage.WRITE) != 0
-        && load.start() == relro.start()
-        && load.offset() == relro.offset()
-        && relro.end() % ElfMemoryImage.PAGE == 0
-        && relro.end() <= ElfMemoryImage.pageEnd(load.end())
-        && (relro.stored() == relro.size() || relro.stored() == load.stored());
+        && (loadSegment.flags() & ElfMemoryImage.WRITE) != 0
+        && loadSegment.start() == relro.start()
+        && loadSegment.fileOffset() == relro.fileOffset()
+        && relro.end() % ElfMemoryImage.PAGE_BYTES == 0
+        && relro.end() <= ElfMemoryImage.roundUpToPage(loadSegment.end())
+        && (relro.fileSize() == relro.memorySize() || relro.fileSize() == loadSegment.fileSize());
   }
 
   /// The notes, without one build ID and without the assembler's list of the features it used.
-  private static List<String> notes(ElfMemoryImage image) {
+  private static List<String> readComparableNotes(ElfMemoryImage image) {
     List<String> notes = new ArrayList<>();
-    Set<Long> seen = new HashSet<>();
+    Set<Long> seenTypes = new HashSet<>();
     for (Segment segment : image.segments) {
-      for (long at = segment.start();
-          segment.type() == ElfMemoryImage.NOTE && at < segment.end(); ) {
-        long size = image.read(at + 4, 4);
-        long type = image.read(at + 8, 4);
-        long length = 12 + ((image.read(at, 4) + 3) & -4) + ((size + 3) & -4);
-        require(segment.holds(at, length), LINKING, "notes");
-        image.explain(at, length);
-        boolean gnu =
-            image.read(at, 4) == 4
-                && image.hex(at + 12, 4).equals("474e5500")
-                && size <= 64
-                && seen.add(type);
-        if (gnu && type == PROPERTIES && size % 16 == 0) {
-          for (long entry = at + 16; entry < at + length; entry += 16) {
-            String property = image.hex(entry, 16);
+      for (long noteAddress = segment.start();
+          segment.type() == ElfMemoryImage.PT_NOTE && noteAddress < segment.end(); ) {
+        long descriptorSize = image.readUnsigned(noteAddress + 4, 4);
+        long type = image.readUnsigned(noteAddress + 8, 4);
+        long length =
+            12 + ((image.readUnsigned(noteAddress, 4) + 3) & -4) + ((descriptorSize + 3) & -4);
+        require(segment.contains(noteAddress, length), LINKING, "notes");
+        image.markAccounted(noteAddress, length);
+        boolean isGnuNote =
+            image.readUnsigned(noteAddress, 4) == 4
+                && image.readHex(noteAddress + 12, 4).equals("474e5500")
+                && descriptorSize <= 64
+                && seenTypes.add(type);
+        if (isGnuNote && type == NT_GNU_PROPERTY_TYPE_0 && descriptorSize % 16 == 0) {
+          for (long entry = noteAddress + 16; entry < noteAddress + length; entry += 16) {
+            String property = image.readHex(entry, 16);
             if (!property.matches("0[12]0001c004000000.{8}0{8}")) {
               notes.add(property);
             }
           }
-        } else if (!(gnu && type == BUILD_ID && size <= 32 && size % 4 == 0)) {
-          notes.add(image.hex(at, length));
+        } else if (!(isGnuNote
+            && type == NT_GNU_BUILD_ID
+            && descriptorSize <= 32
+            && descriptorSize % 4 == 0)) {
+          notes.add(image.readHex(noteAddress, length));
         }
-        at += length;
+        noteAddress += length;
       }
     }
     return notes;

@@ -7,32 +7,32 @@ import org.jspecify.annotations.Nullable;
 /// Ends a step of the proof.
 final class ElfProofFailedException extends RuntimeException {
   final Cause reason;
-  final String where;
+  final String location;
   final @Nullable PublishedOrRebuilt side;
 
-  ElfProofFailedException(Cause reason, String where) {
-    this(reason, where, null);
+  ElfProofFailedException(Cause reason, String location) {
+    this(reason, location, null);
   }
 
-  ElfProofFailedException(Cause reason, String where, @Nullable PublishedOrRebuilt side) {
-    super(reason + ": " + where, null, false, false);
+  ElfProofFailedException(Cause reason, String location, @Nullable PublishedOrRebuilt side) {
+    super(reason + ": " + location, null, false, false);
     this.reason = reason;
-    this.where = where;
+    this.location = location;
     this.side = side;
   }
 
-  static void require(boolean holds, Cause reason, String where) {
-    if (!holds) {
-      throw new ElfProofFailedException(reason, where);
+  static void require(boolean condition, Cause reason, String location) {
+    if (!condition) {
+      throw new ElfProofFailedException(reason, location);
     }
   }
 
   /// Runs a step that reads only one file, so that a failure names it.
-  static <T> T reading(PublishedOrRebuilt side, Supplier<T> step) {
+  static <T> T attributeFailureTo(PublishedOrRebuilt side, Supplier<T> action) {
     try {
-      return step.get();
+      return action.get();
     } catch (ElfProofFailedException e) {
-      throw new ElfProofFailedException(e.reason, e.where, side);
+      throw new ElfProofFailedException(e.reason, e.location, side);
     }
   }
 }

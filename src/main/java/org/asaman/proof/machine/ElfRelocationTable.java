@@ -12,108 +12,118 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import org.asaman.proof.machine.ElfDynamicSymbolReader.Symbol;
+import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 
 /// The words that the loader writes. The proof must find a use for each.
 final class ElfRelocationTable {
-  static final int ABSOLUTE = 1;
-  static final int GLOB_DAT = 6;
-  static final int JUMP_SLOT = 7;
-  static final int RELATIVE = 8;
-  static final int TLS_MODULE = 16;
-  private static final int TLS_OFFSET = 17;
-  private static final int THREAD_OFFSET = 18;
-  private static final Set<Integer> EAGER =
-      Set.of(ABSOLUTE, GLOB_DAT, RELATIVE, TLS_MODULE, TLS_OFFSET, THREAD_OFFSET);
+  static final int R_X86_64_64 = 1;
+  static final int R_X86_64_GLOB_DAT = 6;
+  static final int R_X86_64_JUMP_SLOT = 7;
+  static final int R_X86_64_RELATIVE = 8;
+  static final int R_X86_64_DTPMOD64 = 16;
+  private static final int R_X86_64_DTPOFF64 = 17;
+  private static final int R_X86_64_TPOFF64 = 18;
+  private static final Set<Integer> EAGER_TYPES =
+      Set.of(
+          R_X86_64_64,
+          R_X86_64_GLOB_DAT,
+          R_X86_64_RELATIVE,
+          R_X86_64_DTPMOD64,
+          R_X86_64_DTPOFF64,
+          R_X86_64_TPOFF64);
 
-  record Relocation(long address, int type, Symbol symbol, long addend) {}
+  record Relocation(long address, int type, DynamicSymbol symbol, long addend) {}
 
-  final NavigableMap<Long, Relocation> all = new TreeMap<>();
-  final List<Relocation> lazy;
+  final NavigableMap<Long, Relocation> entriesByAddress = new TreeMap<>();
+  final List<Relocation> pltEntries;
   private final ElfMemoryImage image;
-  private final BitSet used = new BitSet();
-  private final Set<Long> slots = new HashSet<>();
+  private final BitSet usedAddresses = new BitSet();
+  private final Set<Long> usedGotSlots = new HashSet<>();
 
-  ElfRelocationTable(ElfMemoryImage image, ElfDynamicSection dynamic, List<Symbol> symbols) {
+  ElfRelocationTable(
+      ElfMemoryImage image, ElfDynamicSection dynamicSection, List<DynamicSymbol> symbols) {
     this.image = image;
-    var eager =
-        read(
-            dynamic.get(ElfDynamicSection.Tag.RELA),
-            dynamic.get(ElfDynamicSection.Tag.RELASZ),
+    var eagerEntries =
+        readEntries(
+            dynamicSection.get(ElfDynamicSection.Tag.RELA),
+            dynamicSection.get(ElfDynamicSection.Tag.RELASZ),
             symbols,
-            EAGER);
-    lazy =
-        read(
-            dynamic.get(ElfDynamicSection.Tag.JMPREL),
-            dynamic.get(ElfDynamicSection.Tag.PLTRELSZ),
+            EAGER_TYPES);
+    pltEntries =
+        readEntries(
+            dynamicSection.get(ElfDynamicSection.Tag.JMPREL),
+            dynamicSection.get(ElfDynamicSection.Tag.PLTRELSZ),
             symbols,
-            Set.of(JUMP_SLOT));
+            Set.of(R_X86_64_JUMP_SLOT));
     // The loader does not look at the type of the entries that this number counts.
     require(
-        !dynamic.has(ElfDynamicSection.Tag.RELACOUNT)
-            || dynamic.get(ElfDynamicSection.Tag.RELACOUNT)
-                == eager.stream().takeWhile(entry -> entry.type == RELATIVE).count(),
+        !dynamicSection.has(ElfDynamicSection.Tag.RELACOUNT)
+            || dynamicSection.get(ElfDynamicSection.Tag.RELACOUNT)
+                == eagerEntries.stream()
+                    .takeWhile(entry -> entry.type == R_X86_64_RELATIVE)
+                    .count(),
         MALFORMED,
         "DT_RELACOUNT");
   }
 
-  private List<Relocation> read(long table, long size, List<Symbol> symbols, Set<Integer> types) {
+  private List<Relocation> readEntries(
+      long tableAddress, long size, List<DynamicSymbol> symbols, Set<Integer> allowedTypes) {
     require(size % 24 == 0, MALFORMED, "relocations");
-    image.explain(table, size);
+    image.markAccounted(tableAddress, size);
     List<Relocation> entries = new ArrayList<>();
-    for (long at = table; at < table + size; at += 24) {
-      long address = image.read(at, 8);
-      int type = (int) image.read(at + 8, 4);
-      long symbol = image.read(at + 12, 4);
-      long addend = image.read(at + 16, 8);
+    for (long entryAddress = tableAddress; entryAddress < tableAddress + size; entryAddress += 24) {
+      long address = image.readUnsigned(entryAddress, 8);
+      int type = (int) image.readUnsigned(entryAddress + 8, 4);
+      long symbolIndex = image.readUnsigned(entryAddress + 12, 4);
+      long addend = image.readUnsigned(entryAddress + 16, 8);
 
       require(
-          types.contains(type) && image.has(address, 8, ElfMemoryImage.WRITE),
+          allowedTypes.contains(type) && image.isMapped(address, 8, ElfMemoryImage.WRITE),
           UNSUPPORTED,
           "relocation of type " + type);
       require(
-          symbol < symbols.size()
-              && (type != RELATIVE || symbol == 0)
-              && !touches(address, 8)
-              && (addend == 0 || (type != JUMP_SLOT && type != GLOB_DAT))
-              && (type == JUMP_SLOT
-                  || image.read(address, 8) == 0
-                  || image.read(address, 8) == addend),
+          symbolIndex < symbols.size()
+              && (type != R_X86_64_RELATIVE || symbolIndex == 0)
+              && !overlaps(address, 8)
+              && (addend == 0 || (type != R_X86_64_JUMP_SLOT && type != R_X86_64_GLOB_DAT))
+              && (type == R_X86_64_JUMP_SLOT
+                  || image.readUnsigned(address, 8) == 0
+                  || image.readUnsigned(address, 8) == addend),
           MALFORMED,
           "relocations");
-      var entry = new Relocation(address, type, symbols.get((int) symbol), addend);
-      all.put(address, entry);
+      var entry = new Relocation(address, type, symbols.get((int) symbolIndex), addend);
+      entriesByAddress.put(address, entry);
       entries.add(entry);
     }
     return entries;
   }
 
-  boolean touches(long address, long length) {
-    return !all.subMap(address - 7, address + length).isEmpty();
+  boolean overlaps(long address, long length) {
+    return !entriesByAddress.subMap(address - 7, address + length).isEmpty();
   }
 
   /// The address in this file that the loader writes here, or -1.
-  long pointer(long address) {
-    Relocation entry = all.get(address);
-    return entry != null && entry.type == RELATIVE ? entry.addend : -1;
+  long pointerTargetAt(long address) {
+    Relocation entry = entriesByAddress.get(address);
+    return entry != null && entry.type == R_X86_64_RELATIVE ? entry.addend : -1;
   }
 
-  void use(long address) {
-    used.set((int) address);
+  void markUsed(long address) {
+    usedAddresses.set((int) address);
   }
 
   /// Explains a word of the global offset table, which many instructions can share.
-  void useSlot(long address) {
-    if (!slots.contains(address)) {
-      image.explain(address, 8);
-      slots.add(address);
-      use(address);
+  void markGotSlotUsed(long address) {
+    if (!usedGotSlots.contains(address)) {
+      image.markAccounted(address, 8);
+      usedGotSlots.add(address);
+      markUsed(address);
     }
   }
 
   void checkAllUsed() {
-    for (long address : all.keySet()) {
-      if (!used.get((int) address)) {
+    for (long address : entriesByAddress.keySet()) {
+      if (!usedAddresses.get((int) address)) {
         throw new ElfProofFailedException(LINKING, "relocation at 0x" + Long.toHexString(address));
       }
     }

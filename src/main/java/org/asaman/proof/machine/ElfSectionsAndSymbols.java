@@ -5,85 +5,89 @@ import java.util.List;
 
 /// The section headers and the full symbol table. In a published file they are only hints.
 record ElfSectionsAndSymbols(
-    List<ElfSectionsAndSymbols.Header> headers, List<ElfSectionsAndSymbols.Label> labels) {
-  static final int SYMBOLS = 2;
-  static final int RELOCATIONS = 4;
-  static final int NOTES = 7;
-  static final int ZEROS = 8;
+    List<ElfSectionsAndSymbols.SectionHeader> headers,
+    List<ElfSectionsAndSymbols.SymbolEntry> symbols) {
+  static final int SHT_SYMTAB = 2;
+  static final int SHT_RELA = 4;
+  static final int SHT_NOTE = 7;
+  static final int SHT_NOBITS = 8;
 
-  record Header(
+  record SectionHeader(
       String name,
       long type,
       long flags,
       long start,
-      long offset,
+      long fileOffset,
       long size,
       long link,
       long info,
-      long align) {
+      long alignment) {
     long end() {
       return start + size;
     }
 
-    boolean mapped() {
-      return (flags & 2) != 0 && size > 0 && !(type == ZEROS && (flags & 0x400) != 0);
+    boolean isMapped() {
+      return (flags & 2) != 0 && size > 0 && !(type == SHT_NOBITS && (flags & 0x400) != 0);
     }
 
-    boolean code() {
+    boolean isExecutable() {
       return (flags & 4) != 0;
     }
   }
 
-  record Label(String name, int type, int section, long start, long size) {
-    boolean function() {
-      return type == 2 && section != 0;
+  record SymbolEntry(String name, int type, int sectionIndex, long start, long size) {
+    boolean isFunction() {
+      return type == 2 && sectionIndex != 0;
     }
   }
 
   static ElfSectionsAndSymbols read(ElfMemoryImage image) {
-    List<Header> headers = new ArrayList<>();
-    long table = image.raw(40, 8);
-    for (long i = 0; i < image.raw(60, 2); i++) {
-      long at = table + 64 * i;
-      long names = image.raw(table + 64 * image.raw(62, 2) + 24, 8);
+    List<SectionHeader> headers = new ArrayList<>();
+    long headerTableOffset = image.readAtOffset(40, 8);
+    for (long i = 0; i < image.readAtOffset(60, 2); i++) {
+      long entryOffset = headerTableOffset + 64 * i;
+      long stringTableOffset =
+          image.readAtOffset(headerTableOffset + 64 * image.readAtOffset(62, 2) + 24, 8);
       headers.add(
-          new Header(
-              image.rawText(names + image.raw(at, 4)),
-              image.raw(at + 4, 4),
-              image.raw(at + 8, 8),
-              image.raw(at + 16, 8),
-              image.raw(at + 24, 8),
-              image.raw(at + 32, 8),
-              image.raw(at + 40, 4),
-              image.raw(at + 44, 4),
-              Math.max(1, image.raw(at + 48, 8))));
+          new SectionHeader(
+              image.readStringAtOffset(stringTableOffset + image.readAtOffset(entryOffset, 4)),
+              image.readAtOffset(entryOffset + 4, 4),
+              image.readAtOffset(entryOffset + 8, 8),
+              image.readAtOffset(entryOffset + 16, 8),
+              image.readAtOffset(entryOffset + 24, 8),
+              image.readAtOffset(entryOffset + 32, 8),
+              image.readAtOffset(entryOffset + 40, 4),
+              image.readAtOffset(entryOffset + 44, 4),
+              Math.max(1, image.readAtOffset(entryOffset + 48, 8))));
     }
-    List<Label> labels = new ArrayList<>();
-    for (Header header : headers) {
-      if (header.type == SYMBOLS && header.link < headers.size() && labels.isEmpty()) {
-        long names = headers.get((int) header.link).offset;
-        for (long at = header.offset; at < header.offset + header.size; at += 24) {
-          labels.add(
-              new Label(
-                  image.rawText(names + image.raw(at, 4)),
-                  (int) image.raw(at + 4, 1) & 15,
-                  (int) image.raw(at + 6, 2),
-                  image.raw(at + 8, 8),
-                  image.raw(at + 16, 8)));
+    List<SymbolEntry> symbols = new ArrayList<>();
+    for (SectionHeader header : headers) {
+      if (header.type == SHT_SYMTAB && header.link < headers.size() && symbols.isEmpty()) {
+        long stringTableOffset = headers.get((int) header.link).fileOffset;
+        for (long entryOffset = header.fileOffset;
+            entryOffset < header.fileOffset + header.size;
+            entryOffset += 24) {
+          symbols.add(
+              new SymbolEntry(
+                  image.readStringAtOffset(stringTableOffset + image.readAtOffset(entryOffset, 4)),
+                  (int) image.readAtOffset(entryOffset + 4, 1) & 15,
+                  (int) image.readAtOffset(entryOffset + 6, 2),
+                  image.readAtOffset(entryOffset + 8, 8),
+                  image.readAtOffset(entryOffset + 16, 8)));
         }
       }
     }
-    return new ElfSectionsAndSymbols(headers, labels);
+    return new ElfSectionsAndSymbols(headers, symbols);
   }
 
   /// The functions that the file claims to have.
-  static List<Label> hints(ElfMemoryImage image) {
+  static List<SymbolEntry> readFunctionSymbols(ElfMemoryImage image) {
     try {
-      return read(image).labels.stream()
-          .filter(label ->
-              label.function()
-                  && label.size > 0
-                  && image.has(label.start, label.size, ElfMemoryImage.EXECUTE))
+      return read(image).symbols.stream()
+          .filter(symbol ->
+              symbol.isFunction()
+                  && symbol.size > 0
+                  && image.isMapped(symbol.start, symbol.size, ElfMemoryImage.EXECUTE))
           .toList();
     } catch (ElfProofFailedException _) {
       return List.of();

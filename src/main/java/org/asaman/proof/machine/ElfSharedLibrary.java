@@ -1,35 +1,36 @@
 package org.asaman.proof.machine;
 
 import java.util.List;
-import org.asaman.proof.machine.ElfDynamicSymbolReader.Symbol;
-import org.asaman.proof.machine.ElfUnwindTableReader.Frame;
+import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
+import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
 /// All that the loader and the unwinder read of a file. Section headers play no part in it.
 record ElfSharedLibrary(
     ElfMemoryImage image,
-    ElfDynamicSection dynamic,
-    List<Symbol> symbols,
+    ElfDynamicSection dynamicSection,
+    List<DynamicSymbol> symbols,
     ElfRelocationTable relocations,
     ElfProcedureLinkageTable plt,
-    CRuntimeStartupCodeDetector startUp,
-    List<Frame> frames) {
-  static ElfSharedLibrary read(byte[] file, PublishedOrRebuilt side) {
-    return ElfProofFailedException.reading(side, () -> read(new ElfMemoryImage(file, side)));
+    CRuntimeStartupCodeDetector startupCode,
+    List<UnwindEntry> unwindEntries) {
+  static ElfSharedLibrary read(byte[] fileBytes, PublishedOrRebuilt side) {
+    return ElfProofFailedException.attributeFailureTo(
+        side, () -> read(new ElfMemoryImage(fileBytes, side)));
   }
 
   private static ElfSharedLibrary read(ElfMemoryImage image) {
-    image.explain(0, 64);
-    var dynamic = new ElfDynamicSection(image);
-    var symbols = ElfDynamicSymbolReader.read(image, dynamic);
-    var relocations = new ElfRelocationTable(image, dynamic, symbols);
-    var plt = new ElfProcedureLinkageTable(image, dynamic, relocations);
+    image.markAccounted(0, 64);
+    var dynamicSection = new ElfDynamicSection(image);
+    var symbols = ElfDynamicSymbolReader.read(image, dynamicSection);
+    var relocations = new ElfRelocationTable(image, dynamicSection, symbols);
+    var plt = new ElfProcedureLinkageTable(image, dynamicSection, relocations);
     return new ElfSharedLibrary(
         image,
-        dynamic,
+        dynamicSection,
         symbols,
         relocations,
         plt,
-        new CRuntimeStartupCodeDetector(image, dynamic, relocations, plt),
+        new CRuntimeStartupCodeDetector(image, dynamicSection, relocations, plt),
         ElfUnwindTableReader.read(image));
   }
 }

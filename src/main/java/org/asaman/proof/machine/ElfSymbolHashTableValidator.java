@@ -6,121 +6,138 @@ import static org.asaman.proof.machine.ElfProofFailedException.require;
 
 import java.util.BitSet;
 import java.util.List;
-import org.asaman.proof.machine.ElfDynamicSymbolReader.Symbol;
+import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 
 /// Checks that the loader's hash tables find every export, and nothing else.
-record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynamic) {
-  private record Gnu(long start, long buckets, long first, long words, long shift) {
-    long bucket(long index) {
-      return start + 16 + 8 * words + 4 * index;
+record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynamicSection) {
+  private record GnuHashTable(
+      long start, long bucketCount, long firstSymbolIndex, long bloomWordCount, long bloomShift) {
+    long bucketAddress(long index) {
+      return start + 16 + 8 * bloomWordCount + 4 * index;
     }
 
-    long chain(long symbol) {
-      return bucket(buckets + symbol - first);
+    long chainAddress(long symbolIndex) {
+      return bucketAddress(bucketCount + symbolIndex - firstSymbolIndex);
     }
   }
 
-  private Gnu gnu() {
-    long at = dynamic.get(ElfDynamicSection.Tag.GNU_HASH);
-    var table = new Gnu(at, word(at), word(at + 4), word(at + 8), word(at + 12));
+  private GnuHashTable readGnuTable() {
+    long tableAddress = dynamicSection.get(ElfDynamicSection.Tag.GNU_HASH);
+    var table =
+        new GnuHashTable(
+            tableAddress,
+            readUint32(tableAddress),
+            readUint32(tableAddress + 4),
+            readUint32(tableAddress + 8),
+            readUint32(tableAddress + 12));
     require(
-        table.buckets > 0 && table.first > 0 && Long.bitCount(table.words) == 1 && table.shift < 32,
+        table.bucketCount > 0
+            && table.firstSymbolIndex > 0
+            && Long.bitCount(table.bloomWordCount) == 1
+            && table.bloomShift < 32,
         MALFORMED,
         "DT_GNU_HASH");
-    var _ = image.offset(at, table.bucket(table.buckets) - at);
+    var _ = image.toFileOffset(tableAddress, table.bucketAddress(table.bucketCount) - tableAddress);
     return table;
   }
 
-  private long word(long address) {
-    return image.raw(image.offset(address, 4), 4);
+  private long readUint32(long address) {
+    return image.readAtOffset(image.toFileOffset(address, 4), 4);
   }
 
-  long symbolCount() {
-    if (dynamic.has(ElfDynamicSection.Tag.HASH)) {
-      return word(dynamic.get(ElfDynamicSection.Tag.HASH) + 4);
+  long countSymbols() {
+    if (dynamicSection.has(ElfDynamicSection.Tag.HASH)) {
+      return readUint32(dynamicSection.get(ElfDynamicSection.Tag.HASH) + 4);
     }
-    Gnu table = gnu();
-    long last = 0;
-    for (long i = 0; i < table.buckets; i++) {
-      last = Math.max(last, word(table.bucket(i)));
+    GnuHashTable table = readGnuTable();
+    long lastSymbolIndex = 0;
+    for (long i = 0; i < table.bucketCount; i++) {
+      lastSymbolIndex = Math.max(lastSymbolIndex, readUint32(table.bucketAddress(i)));
     }
-    require(last > 0, UNSUPPORTED, "no exports");
-    while ((word(table.chain(last)) & 1) == 0) {
-      last++;
+    require(lastSymbolIndex > 0, UNSUPPORTED, "no exports");
+    while ((readUint32(table.chainAddress(lastSymbolIndex)) & 1) == 0) {
+      lastSymbolIndex++;
     }
-    return last + 1;
+    return lastSymbolIndex + 1;
   }
 
   /// The loader does not find the symbols before this one.
-  long firstListed() {
-    return dynamic.has(ElfDynamicSection.Tag.GNU_HASH) ? gnu().first : 1;
+  long firstHashedSymbolIndex() {
+    return dynamicSection.has(ElfDynamicSection.Tag.GNU_HASH) ? readGnuTable().firstSymbolIndex : 1;
   }
 
-  void check(List<Symbol> symbols) {
-    if (dynamic.has(ElfDynamicSection.Tag.GNU_HASH)) {
-      checkGnu(symbols);
+  void check(List<DynamicSymbol> symbols) {
+    if (dynamicSection.has(ElfDynamicSection.Tag.GNU_HASH)) {
+      checkGnuTable(symbols);
     }
-    if (dynamic.has(ElfDynamicSection.Tag.HASH)) {
-      checkClassic(symbols);
+    if (dynamicSection.has(ElfDynamicSection.Tag.HASH)) {
+      checkSysvTable(symbols);
     }
   }
 
-  private void checkGnu(List<Symbol> symbols) {
-    Gnu table = gnu();
-    long[] filter = new long[(int) table.words];
-    int[] buckets = new int[(int) table.buckets];
-    boolean valid = table.first <= symbols.size();
-    boolean opens = true;
+  private void checkGnuTable(List<DynamicSymbol> symbols) {
+    GnuHashTable table = readGnuTable();
+    long[] expectedBloomFilter = new long[(int) table.bloomWordCount];
+    int[] expectedBuckets = new int[(int) table.bucketCount];
+    boolean isValid = table.firstSymbolIndex <= symbols.size();
+    boolean startsNewChain = true;
     for (int i = 0; i < symbols.size(); i++) {
-      if (i < table.first) {
-        valid &= !symbols.get(i).defined();
+      if (i < table.firstSymbolIndex) {
+        isValid &= !symbols.get(i).isDefined();
         continue;
       }
       long hash = gnuHash(symbols.get(i));
-      int bucket = (int) (hash % table.buckets);
-      filter[(int) (hash / 64 % table.words)] |= (1L << hash) | (1L << (hash >> table.shift));
-      if (opens) {
-        valid &= buckets[bucket] == 0;
-        buckets[bucket] = i;
+      int bucket = (int) (hash % table.bucketCount);
+      expectedBloomFilter[(int) (hash / 64 % table.bloomWordCount)] |=
+          (1L << hash) | (1L << (hash >> table.bloomShift));
+      if (startsNewChain) {
+        isValid &= expectedBuckets[bucket] == 0;
+        expectedBuckets[bucket] = i;
       }
-      opens = i + 1 == symbols.size() || gnuHash(symbols.get(i + 1)) % table.buckets != bucket;
-      valid &= word(table.chain(i)) == ((hash & ~1L) | (opens ? 1 : 0));
+      startsNewChain =
+          i + 1 == symbols.size() || gnuHash(symbols.get(i + 1)) % table.bucketCount != bucket;
+      isValid &= readUint32(table.chainAddress(i)) == ((hash & ~1L) | (startsNewChain ? 1 : 0));
     }
-    for (int i = 0; i < filter.length; i++) {
-      valid &= image.read(table.start + 16 + 8L * i, 8) == filter[i];
+    for (int i = 0; i < expectedBloomFilter.length; i++) {
+      isValid &= image.readUnsigned(table.start + 16 + 8L * i, 8) == expectedBloomFilter[i];
     }
-    for (int i = 0; i < buckets.length; i++) {
-      valid &= word(table.bucket(i)) == buckets[i];
+    for (int i = 0; i < expectedBuckets.length; i++) {
+      isValid &= readUint32(table.bucketAddress(i)) == expectedBuckets[i];
     }
-    require(valid, MALFORMED, "DT_GNU_HASH");
-    image.explain(table.start, table.chain(symbols.size()) - table.start);
+    require(isValid, MALFORMED, "DT_GNU_HASH");
+    image.markAccounted(table.start, table.chainAddress(symbols.size()) - table.start);
   }
 
-  private void checkClassic(List<Symbol> symbols) {
-    long at = dynamic.get(ElfDynamicSection.Tag.HASH);
-    long buckets = word(at);
-    long chains = at + 8 + 4 * buckets;
-    image.explain(at, chains + 4L * symbols.size() - at);
+  private void checkSysvTable(List<DynamicSymbol> symbols) {
+    long tableAddress = dynamicSection.get(ElfDynamicSection.Tag.HASH);
+    long bucketCount = readUint32(tableAddress);
+    long chainsAddress = tableAddress + 8 + 4 * bucketCount;
+    image.markAccounted(tableAddress, chainsAddress + 4L * symbols.size() - tableAddress);
     var seen = new BitSet();
-    for (long bucket = 0; bucket < buckets; bucket++) {
-      for (long i = word(at + 8 + 4 * bucket); i != 0; i = word(chains + 4 * i)) {
+    for (long bucket = 0; bucket < bucketCount; bucket++) {
+      for (long i = readUint32(tableAddress + 8 + 4 * bucket);
+          i != 0;
+          i = readUint32(chainsAddress + 4 * i)) {
         require(
             i < symbols.size()
                 && !seen.get((int) i)
-                && classicHash(symbols.get((int) i).name()) % buckets == bucket,
+                && sysvHash(symbols.get((int) i).name()) % bucketCount == bucket,
             MALFORMED,
             "DT_HASH");
         seen.set((int) i);
       }
     }
-    require(word(chains) == 0 && seen.cardinality() == symbols.size() - 1, MALFORMED, "DT_HASH");
+    require(
+        readUint32(chainsAddress) == 0 && seen.cardinality() == symbols.size() - 1,
+        MALFORMED,
+        "DT_HASH");
   }
 
-  private static long gnuHash(Symbol symbol) {
+  private static long gnuHash(DynamicSymbol symbol) {
     return Integer.toUnsignedLong(symbol.name().chars().reduce(5381, (hash, c) -> hash * 33 + c));
   }
 
-  static long classicHash(String name) {
+  static long sysvHash(String name) {
     int hash = 0;
     for (int i = 0; i < name.length(); i++) {
       hash = (hash << 4) + name.charAt(i);

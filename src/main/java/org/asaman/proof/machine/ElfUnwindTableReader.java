@@ -14,153 +14,164 @@ import org.asaman.proof.machine.ElfMemoryImage.Segment;
 /// Reads the unwind tables as the unwinder finds them. Their rules are programs, so they count.
 final class ElfUnwindTableReader {
   /// What several frames share. An address of 0 means none.
-  record Common(String rules, long personality, boolean handlers) {}
+  record CommonInfoEntry(String rules, long personalityAddress, boolean hasExceptionTable) {}
 
-  record Frame(long start, long size, Common common, long handlers, String rules) {}
+  record UnwindEntry(
+      long start,
+      long size,
+      CommonInfoEntry commonInfo,
+      long exceptionTableAddress,
+      String rules) {}
 
-  private static final int RELATIVE = 0x1b;
-  private static final int INDIRECT = 0x9b;
+  private static final int PC_RELATIVE_ENCODING = 0x1b;
+  private static final int INDIRECT_PC_RELATIVE_ENCODING = 0x9b;
 
   private final ElfMemoryImage image;
-  private final Set<Long> entries = new HashSet<>();
-  private long total;
-  private long at;
+  private final Set<Long> entryAddresses = new HashSet<>();
+  private long totalEntryBytes;
+  private long position;
 
   private ElfUnwindTableReader(ElfMemoryImage image) {
     this.image = image;
   }
 
   /// The frames, by address.
-  static List<Frame> read(ElfMemoryImage image) {
-    Segment index = image.segment(ElfMemoryImage.EH_FRAME);
-    return index == null ? List.of() : new ElfUnwindTableReader(image).frames(index);
+  static List<UnwindEntry> read(ElfMemoryImage image) {
+    Segment headerSegment = image.findSegment(ElfMemoryImage.PT_GNU_EH_FRAME);
+    return headerSegment == null
+        ? List.of()
+        : new ElfUnwindTableReader(image).readEntries(headerSegment);
   }
 
-  private List<Frame> frames(Segment index) {
-    at = index.start();
-    check(next(4) == 0x3b031b01);
-    long first = pointer();
-    long count = next(4);
-    check(index.size() == 12 + 8 * count && count > 0);
-    image.explain(index.start(), index.size());
-    check(
-        !image.has(index.start(), 1, ElfMemoryImage.WRITE)
-            && !image.has(first, 1, ElfMemoryImage.WRITE));
-    NavigableMap<Long, Common> commons = new TreeMap<>();
-    List<Frame> frames = new ArrayList<>();
-    for (long row = index.start() + 12; row < index.end(); row += 8) {
-      long address = index.start() + image.signed(row + 4, 4);
-      Common common =
-          commons.computeIfAbsent(address + 4 - image.signed(address + 4, 4), this::common);
-      Frame frame = frame(address, common);
-      check(
-          frame.start == index.start() + image.signed(row, 4)
+  private List<UnwindEntry> readEntries(Segment headerSegment) {
+    position = headerSegment.start();
+    requireValid(readUnsigned(4) == 0x3b031b01);
+    long firstEntryAddress = readRelativePointer();
+    long count = readUnsigned(4);
+    requireValid(headerSegment.memorySize() == 12 + 8 * count && count > 0);
+    image.markAccounted(headerSegment.start(), headerSegment.memorySize());
+    requireValid(
+        !image.isMapped(headerSegment.start(), 1, ElfMemoryImage.WRITE)
+            && !image.isMapped(firstEntryAddress, 1, ElfMemoryImage.WRITE));
+    NavigableMap<Long, CommonInfoEntry> commonInfoByAddress = new TreeMap<>();
+    List<UnwindEntry> frames = new ArrayList<>();
+    for (long row = headerSegment.start() + 12; row < headerSegment.end(); row += 8) {
+      long address = headerSegment.start() + image.readSigned(row + 4, 4);
+      CommonInfoEntry commonInfo =
+          commonInfoByAddress.computeIfAbsent(
+              address + 4 - image.readSigned(address + 4, 4), this::readCommonInfoEntry);
+      UnwindEntry frame = readUnwindEntry(address, commonInfo);
+      requireValid(
+          frame.start == headerSegment.start() + image.readSigned(row, 4)
               && (frames.isEmpty()
                   || frames.getLast().start + frames.getLast().size <= frame.start));
       frames.add(frame);
     }
     // An unwinder may also walk the entries. It must meet the same ones.
-    check(commons.firstKey() == first);
-    long end = first;
-    for (int i = 0; i < commons.size() + frames.size(); i++) {
-      check(entries.remove(end));
-      end += 4 + image.read(end, 4);
+    requireValid(commonInfoByAddress.firstKey() == firstEntryAddress);
+    long end = firstEntryAddress;
+    for (int i = 0; i < commonInfoByAddress.size() + frames.size(); i++) {
+      requireValid(entryAddresses.remove(end));
+      end += 4 + image.readUnsigned(end, 4);
     }
-    check(image.read(end, 4) == 0);
-    image.explain(first, end + 4 - first);
+    requireValid(image.readUnsigned(end, 4) == 0);
+    image.markAccounted(firstEntryAddress, end + 4 - firstEntryAddress);
     return frames;
   }
 
-  private long open(long address) {
-    at = address;
-    long size = next(4);
-    total += size;
-    check(entries.add(address) && total <= image.file.length);
-    return at + size;
+  private long beginEntry(long address) {
+    position = address;
+    long size = readUnsigned(4);
+    totalEntryBytes += size;
+    requireValid(entryAddresses.add(address) && totalEntryBytes <= image.fileBytes.length);
+    return position + size;
   }
 
-  private Common common(long address) {
-    long end = open(address);
-    check(next(4) == 0 && next(1) == 1);
-    String letters = image.rawText(image.offset(at, 1));
-    check(letters.matches("zP?L?RS?"));
-    at += letters.length() + 1;
-    check((next(3) & 0x808080) == 0);
-    String factors = image.hex(at - 3, 3);
-    long length = next(1);
-    long rules = at + length;
-    long personality = 0;
-    if (letters.contains("P")) {
-      check(next(1) == INDIRECT);
-      personality = pointer();
+  private CommonInfoEntry readCommonInfoEntry(long address) {
+    long end = beginEntry(address);
+    requireValid(readUnsigned(4) == 0 && readUnsigned(1) == 1);
+    String augmentation = image.readStringAtOffset(image.toFileOffset(position, 1));
+    requireValid(augmentation.matches("zP?L?RS?"));
+    position += augmentation.length() + 1;
+    requireValid((readUnsigned(3) & 0x808080) == 0);
+    String factors = image.readHex(position - 3, 3);
+    long augmentationLength = readUnsigned(1);
+    long rulesStart = position + augmentationLength;
+    long personalityAddress = 0;
+    if (augmentation.contains("P")) {
+      requireValid(readUnsigned(1) == INDIRECT_PC_RELATIVE_ENCODING);
+      personalityAddress = readRelativePointer();
     }
-    check(!letters.contains("L") || next(1) == RELATIVE);
-    check(next(1) == RELATIVE && at == rules);
-    return new Common(
-        letters + " " + factors + " " + rules(end), personality, letters.contains("L"));
+    requireValid(!augmentation.contains("L") || readUnsigned(1) == PC_RELATIVE_ENCODING);
+    requireValid(readUnsigned(1) == PC_RELATIVE_ENCODING && position == rulesStart);
+    return new CommonInfoEntry(
+        augmentation + " " + factors + " " + readCallFrameInstructions(end),
+        personalityAddress,
+        augmentation.contains("L"));
   }
 
-  private Frame frame(long address, Common common) {
-    long end = open(address);
-    at += 4;
-    long start = pointer();
-    long size = next(4);
-    check(next(1) == (common.handlers ? 4 : 0));
-    long handlers = common.handlers ? pointer() : 0;
-    return new Frame(start, size, common, handlers, rules(end));
+  private UnwindEntry readUnwindEntry(long address, CommonInfoEntry commonInfo) {
+    long end = beginEntry(address);
+    position += 4;
+    long start = readRelativePointer();
+    long size = readUnsigned(4);
+    requireValid(readUnsigned(1) == (commonInfo.hasExceptionTable ? 4 : 0));
+    long exceptionTableAddress = commonInfo.hasExceptionTable ? readRelativePointer() : 0;
+    return new UnwindEntry(
+        start, size, commonInfo, exceptionTableAddress, readCallFrameInstructions(end));
   }
 
   /// The call frame instructions of DWARF, without the padding at their end.
-  private String rules(long end) {
-    long start = at;
-    long last = at;
-    while (at < end) {
-      int operation = (int) next(1);
-      switch (operation < 0x40 ? operation : operation & 0xc0) {
+  private String readCallFrameInstructions(long end) {
+    long start = position;
+    long endWithoutPadding = position;
+    while (position < end) {
+      int opcode = (int) readUnsigned(1);
+      switch (opcode < 0x40 ? opcode : opcode & 0xc0) {
         case 0, 0x0a, 0x0b, 0x40, 0xc0 -> {}
-        case 2, 3, 4 -> at += 1L << (operation - 2);
-        case 6, 7, 8, 0x0d, 0x0e, 0x13, 0x2e, 0x80 -> operands(1, false);
-        case 5, 9, 0x0c, 0x11, 0x12, 0x14, 0x15 -> operands(2, false);
-        case 0x0f -> operands(1, true);
-        case 0x10, 0x16 -> operands(2, true);
-        default -> check(false);
+        case 2, 3, 4 -> position += 1L << (opcode - 2);
+        case 6, 7, 8, 0x0d, 0x0e, 0x13, 0x2e, 0x80 -> skipOperands(1, false);
+        case 5, 9, 0x0c, 0x11, 0x12, 0x14, 0x15 -> skipOperands(2, false);
+        case 0x0f -> skipOperands(1, true);
+        case 0x10, 0x16 -> skipOperands(2, true);
+        default -> requireValid(false);
       }
-      if (operation != 0) {
-        last = at;
+      if (opcode != 0) {
+        endWithoutPadding = position;
       }
     }
-    check(at == end);
-    return image.hex(start, last - start);
+    requireValid(position == end);
+    return image.readHex(start, endWithoutPadding - start);
   }
 
-  private void operands(int count, boolean lastIsLength) {
+  private void skipOperands(int count, boolean lastIsLength) {
     long value = 0;
     for (int i = 0; i < count; i++) {
       value = 0;
-      long part = 128;
-      for (int shift = 0; part >= 128; shift += 7) {
-        check(shift < 42);
-        part = next(1);
-        value |= (part & 127) << shift;
+      long nextByte = 128;
+      for (int shift = 0; nextByte >= 128; shift += 7) {
+        requireValid(shift < 42);
+        nextByte = readUnsigned(1);
+        value |= (nextByte & 127) << shift;
       }
     }
     if (lastIsLength) {
-      at += value;
+      position += value;
     }
   }
 
-  private long next(int width) {
-    at += width;
-    return image.read(at - width, width);
+  private long readUnsigned(int widthBytes) {
+    position += widthBytes;
+    return image.readUnsigned(position - widthBytes, widthBytes);
   }
 
-  private long pointer() {
-    int distance = (int) next(4);
-    check(distance == 0 || at - 4 + distance > 0);
-    return distance == 0 ? 0 : at - 4 + distance;
+  private long readRelativePointer() {
+    int distance = (int) readUnsigned(4);
+    requireValid(distance == 0 || position - 4 + distance > 0);
+    return distance == 0 ? 0 : position - 4 + distance;
   }
 
-  private static void check(boolean holds) {
-    require(holds, UNWIND_TABLES, ".eh_frame");
+  private static void requireValid(boolean condition) {
+    require(condition, UNWIND_TABLES, ".eh_frame");
   }
 }

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// size. In a function with other instructions, the result would lead to bytes that no proof has
 /// read.
 final class FunctionPointerArithmeticDetector {
-  private static final int MOST_STEPS = 2_000_000;
+  private static final int MAX_STEPS = 2_000_000;
 
   /// The bytes of an array that are searched for addresses. Any index is taken to give one.
-  private static final int FIRST_ENTRY = 64;
+  private static final int ARRAY_SCAN_BYTES = 64;
 
-  private static final Set<Integer> SUMS =
+  private static final Set<Integer> ADDITIVE_MNEMONICS =
       Set.of(Mnemonic.ADD, Mnemonic.SUB, Mnemonic.LEA, Mnemonic.INC, Mnemonic.DEC);
-  private static final Set<Integer> ARITHMETIC =
+  private static final Set<Integer> OTHER_ARITHMETIC_MNEMONICS =
       Set.of(
           Mnemonic.NEG,
           Mnemonic.NOT,
@@ -47,199 +47,236 @@ final class FunctionPointerArithmeticDetector {
           Mnemonic.XADD);
 
   /// A register, or the memory at an offset from one.
-  private record Place(int register, @Nullable Long offset) {}
+  private record ValueLocation(int register, @Nullable Long offset) {}
 
-  /// Before the instruction at `at`, the place holds the address of a function.
-  private record Held(long at, Place place) {}
+  /// Before the instruction at `instructionAddress`, the place holds the address of a function.
+  private record TrackedPointer(long instructionAddress, ValueLocation location) {}
 
-  private final PublishedToRebuiltAddressMap pair;
-  private final InstructionInfoFactory facts = new InstructionInfoFactory();
-  private final Deque<Held> open = new ArrayDeque<>();
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
+  private final Deque<TrackedPointer> worklist = new ArrayDeque<>();
 
   /// The instructions that name each variable, and the calls and jumps to each function.
-  private final Map<Long, List<Instruction>> users = new HashMap<>();
+  private final Map<Long, List<Instruction>> referrersByAddress = new HashMap<>();
 
-  private FunctionPointerArithmeticDetector(PublishedToRebuiltAddressMap pair) {
-    this.pair = pair;
+  private FunctionPointerArithmeticDetector(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
   }
 
-  static boolean isIn(PublishedToRebuiltAddressMap pair) {
-    FunctionPointerArithmeticDetector search = new FunctionPointerArithmeticDetector(pair);
-    return pair.functions.stream().map(RebuiltX86FunctionLayout::block).anyMatch(search::scan)
-        || search.follow();
+  static boolean hasPointerArithmetic(PublishedToRebuiltAddressMap addressMap) {
+    FunctionPointerArithmeticDetector detector = new FunctionPointerArithmeticDetector(addressMap);
+    return addressMap.functions.stream()
+            .map(RebuiltX86FunctionLayout::block)
+            .anyMatch(detector::scanFunction)
+        || detector.tracePointers();
   }
 
   /// Notes where a function takes an address, and returns whether it plainly computes with one.
-  private boolean scan(Block function) {
-    List<Instruction> all =
-        RebuiltX86FunctionLayout.instructions(
-            pair.rebuilt.image(), function.start(), function.size());
-    for (Instruction one : all) {
-      long named = one.isIPRelativeMemoryOperand() ? one.ipRelativeMemoryAddress() : 0;
-      long used = one.getOp0Kind() == OpKind.NEAR_BRANCH64 ? one.getNearBranchTarget() : named;
-      if (named != 0 || pair.structure.functions.containsKey(used)) {
-        users.computeIfAbsent(used, _ -> new ArrayList<>()).add(one);
+  private boolean scanFunction(Block function) {
+    List<Instruction> instructions =
+        RebuiltX86FunctionLayout.decodeInstructions(
+            addressMap.rebuiltLibrary.image(), function.start(), function.size());
+    for (Instruction instruction : instructions) {
+      long operandAddress =
+          instruction.isIPRelativeMemoryOperand() ? instruction.ipRelativeMemoryAddress() : 0;
+      long referencedAddress =
+          instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+              ? instruction.getNearBranchTarget()
+              : operandAddress;
+      if (operandAddress != 0
+          || addressMap.rebuiltBlocks.functions.containsKey(referencedAddress)) {
+        referrersByAddress
+            .computeIfAbsent(referencedAddress, _ -> new ArrayList<>())
+            .add(instruction);
       }
-      if (one.getMnemonic() == Mnemonic.LEA) {
-        if (isCode(named)) {
-          open.add(new Held(one.getNextIP(), place(one, 0)));
+      if (instruction.getMnemonic() == Mnemonic.LEA) {
+        if (isCode(operandAddress)) {
+          worklist.add(
+              new TrackedPointer(instruction.getNextIP(), operandLocation(instruction, 0)));
         }
-        for (long offset = 0; named != 0 && offset < FIRST_ENTRY; offset += Long.BYTES) {
-          if (pointsToCode(named + offset)) {
-            open.add(new Held(one.getNextIP(), new Place(one.getOp0Register(), offset)));
+        for (long offset = 0;
+            operandAddress != 0 && offset < ARRAY_SCAN_BYTES;
+            offset += Long.BYTES) {
+          if (pointsToCode(operandAddress + offset)) {
+            worklist.add(
+                new TrackedPointer(
+                    instruction.getNextIP(),
+                    new ValueLocation(instruction.getOp0Register(), offset)));
           }
         }
-      } else if (isCode(named) || usesReturnAddress(one, function)) {
+      } else if (isCode(operandAddress) || manipulatesReturnAddress(instruction, function)) {
         return true;
-      } else if (pointsToCode(named)) {
-        open.add(new Held(one.getIP(), new Place(Register.RIP, named)));
+      } else if (pointsToCode(operandAddress)) {
+        worklist.add(
+            new TrackedPointer(
+                instruction.getIP(), new ValueLocation(Register.RIP, operandAddress)));
       }
     }
-    return leadsToSum(all, !pair.tables(function).isEmpty());
+    return branchesToComputedAddress(instructions, !addressMap.jumpTablesOf(function).isEmpty());
   }
 
   /// A call into the function's own middle, as in a retpoline, or a return that moves the stack.
-  private static boolean usesReturnAddress(Instruction one, Block function) {
-    return one.isCallNear()
-        ? one.getNearBranchTarget() > function.start() && one.getNearBranchTarget() < function.end()
-        : one.getMnemonic() == Mnemonic.RET && one.getOpCount() > 0;
+  private static boolean manipulatesReturnAddress(Instruction instruction, Block function) {
+    return instruction.isCallNear()
+        ? instruction.getNearBranchTarget() > function.start()
+            && instruction.getNearBranchTarget() < function.end()
+        : instruction.getMnemonic() == Mnemonic.RET && instruction.getOpCount() > 0;
   }
 
-  private boolean leadsToSum(List<Instruction> function, boolean hasTable) {
-    Set<Integer> sums = new HashSet<>();
-    for (Instruction one : function) {
-      if (sums.contains(one.getOp0Register())
-          && (one.isCallNearIndirect() || (one.isJmpNearIndirect() && !hasTable))) {
+  private boolean branchesToComputedAddress(List<Instruction> instructions, boolean hasJumpTable) {
+    Set<Integer> registersHoldingSums = new HashSet<>();
+    for (Instruction instruction : instructions) {
+      if (registersHoldingSums.contains(instruction.getOp0Register())
+          && (instruction.isCallNearIndirect()
+              || (instruction.isJmpNearIndirect() && !hasJumpTable))) {
         return true;
       }
-      boolean isAddress = one.getMnemonic() == Mnemonic.LEA && one.isIPRelativeMemoryOperand();
+      boolean isAddress =
+          instruction.getMnemonic() == Mnemonic.LEA && instruction.isIPRelativeMemoryOperand();
       boolean isSum =
-          copies(one)
-              ? sums.contains(one.getOp1Register())
-              : SUMS.contains(one.getMnemonic()) && !isAddress;
-      sums.removeIf(register ->
-          RebuiltX86FunctionLayout.End.of(one) != RebuiltX86FunctionLayout.End.RUNS_ON
-              || replaces(one, register));
-      if (isSum && Register.isGPR64(one.getOp0Register())) {
-        sums.add(one.getOp0Register());
+          isMove(instruction)
+              ? registersHoldingSums.contains(instruction.getOp1Register())
+              : ADDITIVE_MNEMONICS.contains(instruction.getMnemonic()) && !isAddress;
+      registersHoldingSums.removeIf(register ->
+          RebuiltX86FunctionLayout.ControlFlow.of(instruction)
+                  != RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
+              || overwritesRegister(instruction, register));
+      if (isSum && Register.isGPR64(instruction.getOp0Register())) {
+        registersHoldingSums.add(instruction.getOp0Register());
       }
     }
     return false;
   }
 
   private boolean isCode(long address) {
-    Block block = pair.structure.blockAt(address);
-    return block != null && block.code();
+    Block block = addressMap.rebuiltBlocks.blockAt(address);
+    return block != null && block.isCode();
   }
 
   private boolean pointsToCode(long address) {
-    ElfRelocationTable.Relocation entry = pair.rebuilt.relocations().all.get(address);
-    return entry != null
-        && !entry.symbol().threadLocal()
-        && isCode(entry.symbol().value() + entry.addend());
+    ElfRelocationTable.Relocation relocation =
+        addressMap.rebuiltLibrary.relocations().entriesByAddress.get(address);
+    return relocation != null
+        && !relocation.symbol().isThreadLocal()
+        && isCode(relocation.symbol().value() + relocation.addend());
   }
 
   /// Follows each address through copies, jumps, calls and returns. Returns whether an instruction
   /// computes with one, or reads the bytes there.
-  private boolean follow() {
-    Set<Held> seen = new HashSet<>();
-    while (!open.isEmpty()) {
-      Held held = open.pop();
-      Block block = pair.structure.blockAt(held.at);
-      if (block == null || !block.code() || held.at == block.end() || !seen.add(held)) {
+  private boolean tracePointers() {
+    Set<TrackedPointer> seen = new HashSet<>();
+    while (!worklist.isEmpty()) {
+      TrackedPointer pointer = worklist.pop();
+      Block block = addressMap.rebuiltBlocks.blockAt(pointer.instructionAddress);
+      if (block == null
+          || !block.isCode()
+          || pointer.instructionAddress == block.end()
+          || !seen.add(pointer)) {
         continue;
       }
-      Instruction one =
-          RebuiltX86FunctionLayout.decoder(pair.rebuilt.image(), held.at, block.end() - held.at)
+      Instruction instruction =
+          RebuiltX86FunctionLayout.createDecoder(
+                  addressMap.rebuiltLibrary.image(),
+                  pointer.instructionAddress,
+                  block.end() - pointer.instructionAddress)
               .decode();
-      if (seen.size() > MOST_STEPS || computes(one, held.place)) {
+      if (seen.size() > MAX_STEPS || computesWithPointer(instruction, pointer.location)) {
         return true;
       }
-      step(one, held.place);
-      if (one.getMnemonic() == Mnemonic.RET && held.place.equals(new Place(Register.RAX, null))) {
-        returnFrom(block, new HashSet<>());
+      propagatePointer(instruction, pointer.location);
+      if (instruction.getMnemonic() == Mnemonic.RET
+          && pointer.location.equals(new ValueLocation(Register.RAX, null))) {
+        propagateToCallers(block, new HashSet<>());
       }
     }
     return false;
   }
 
-  private void returnFrom(Block function, Set<Block> left) {
-    if (!left.add(function)) {
+  private void propagateToCallers(Block function, Set<Block> visitedFunctions) {
+    if (!visitedFunctions.add(function)) {
       return;
     }
-    for (Instruction user : users.getOrDefault(function.start(), List.of())) {
-      if (user.isCallNear()) {
-        open.add(new Held(user.getNextIP(), new Place(Register.RAX, null)));
-      } else if (user.getOp0Kind() == OpKind.NEAR_BRANCH64) {
-        returnFrom(Objects.requireNonNull(pair.structure.blockAt(user.getIP())), left);
+    for (Instruction referrer : referrersByAddress.getOrDefault(function.start(), List.of())) {
+      if (referrer.isCallNear()) {
+        worklist.add(
+            new TrackedPointer(referrer.getNextIP(), new ValueLocation(Register.RAX, null)));
+      } else if (referrer.getOp0Kind() == OpKind.NEAR_BRANCH64) {
+        propagateToCallers(
+            Objects.requireNonNull(addressMap.rebuiltBlocks.blockAt(referrer.getIP())),
+            visitedFunctions);
       }
     }
   }
 
-  private boolean computes(Instruction one, Place place) {
+  private boolean computesWithPointer(Instruction instruction, ValueLocation location) {
     boolean isAddress =
-        place.offset == null
-            && one.getMnemonic() != Mnemonic.NOP
-            && (one.getMemoryBase() == place.register || one.getMemoryIndex() == place.register);
+        location.offset == null
+            && instruction.getMnemonic() != Mnemonic.NOP
+            && (instruction.getMemoryBase() == location.register
+                || instruction.getMemoryIndex() == location.register);
     boolean isArithmetic =
-        one.getMnemonic() != Mnemonic.LEA
-            && (SUMS.contains(one.getMnemonic()) || ARITHMETIC.contains(one.getMnemonic()));
-    boolean isFirst = place.equals(place(one, 0));
+        instruction.getMnemonic() != Mnemonic.LEA
+            && (ADDITIVE_MNEMONICS.contains(instruction.getMnemonic())
+                || OTHER_ARITHMETIC_MNEMONICS.contains(instruction.getMnemonic()));
+    boolean isFirstOperand = location.equals(operandLocation(instruction, 0));
     // With the same register twice, the instruction only clears it.
     boolean isInput =
-        place.equals(place(one, 1)) ? !isFirst : isFirst && !replaces(one, place.register);
+        location.equals(operandLocation(instruction, 1))
+            ? !isFirstOperand
+            : isFirstOperand && !overwritesRegister(instruction, location.register);
     return isAddress || (isArithmetic && isInput);
   }
 
-  private void step(Instruction one, Place place) {
-    if (copies(one) && place.equals(place(one, 1))) {
-      Place copy = place(one, 0);
-      open.add(new Held(one.getNextIP(), copy));
-      if (copy.register == Register.RIP) {
-        users
-            .getOrDefault(copy.offset, List.of())
-            .forEach(user -> open.add(new Held(user.getIP(), copy)));
+  private void propagatePointer(Instruction instruction, ValueLocation location) {
+    if (isMove(instruction) && location.equals(operandLocation(instruction, 1))) {
+      ValueLocation destination = operandLocation(instruction, 0);
+      worklist.add(new TrackedPointer(instruction.getNextIP(), destination));
+      if (destination.register == Register.RIP) {
+        referrersByAddress
+            .getOrDefault(destination.offset, List.of())
+            .forEach(referrer -> worklist.add(new TrackedPointer(referrer.getIP(), destination)));
       }
     }
-    RebuiltX86FunctionLayout.End end = RebuiltX86FunctionLayout.End.of(one);
-    boolean preserved =
-        X86RegisterBitmasks.has(
-            X86RegisterBitmasks.PRESERVED, X86RegisterBitmasks.number(place.register));
-    if (place.register == Register.RIP
-        || replaces(one, place.register)
-        || (place.equals(place(one, 0))
+    RebuiltX86FunctionLayout.ControlFlow controlFlow =
+        RebuiltX86FunctionLayout.ControlFlow.of(instruction);
+    boolean isCalleeSaved =
+        X86RegisterBitmasks.contains(
+            X86RegisterBitmasks.CALLEE_SAVED, X86RegisterBitmasks.bitIndexOf(location.register));
+    if (location.register == Register.RIP
+        || overwritesRegister(instruction, location.register)
+        || (location.equals(operandLocation(instruction, 0))
             && Set.of(OpAccess.WRITE, OpAccess.READ_WRITE)
-                .contains(facts.getInfo(one).getOp0Access()))) {
+                .contains(infoFactory.getInfo(instruction).getOp0Access()))) {
       return;
     }
-    if (one.getOp0Kind() == OpKind.NEAR_BRANCH64
-        && (end != RebuiltX86FunctionLayout.End.CALLS || !preserved)) {
-      open.add(new Held(one.getNearBranchTarget(), place));
+    if (instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+        && (controlFlow != RebuiltX86FunctionLayout.ControlFlow.CALLS || !isCalleeSaved)) {
+      worklist.add(new TrackedPointer(instruction.getNearBranchTarget(), location));
     }
-    if (end == RebuiltX86FunctionLayout.End.RUNS_ON
-        || (end == RebuiltX86FunctionLayout.End.CALLS && preserved)) {
-      open.add(new Held(one.getNextIP(), place));
+    if (controlFlow == RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
+        || (controlFlow == RebuiltX86FunctionLayout.ControlFlow.CALLS && isCalleeSaved)) {
+      worklist.add(new TrackedPointer(instruction.getNextIP(), location));
     }
   }
 
-  private static boolean copies(Instruction one) {
-    return one.getMnemonic() == Mnemonic.MOV
-        || (one.getConditionCode() != ConditionCode.NONE && one.getOpCount() == 2);
+  private static boolean isMove(Instruction instruction) {
+    return instruction.getMnemonic() == Mnemonic.MOV
+        || (instruction.getConditionCode() != ConditionCode.NONE && instruction.getOpCount() == 2);
   }
 
-  private boolean replaces(Instruction one, int register) {
-    for (UsedRegister used : facts.getInfo(one).getUsedRegisters()) {
-      if (used.getAccess() == OpAccess.WRITE
-          && Register.getFullRegister(used.getRegister()) == register) {
+  private boolean overwritesRegister(Instruction instruction, int register) {
+    for (UsedRegister usedRegister : infoFactory.getInfo(instruction).getUsedRegisters()) {
+      if (usedRegister.getAccess() == OpAccess.WRITE
+          && Register.getFullRegister(usedRegister.getRegister()) == register) {
         return true;
       }
     }
     return false;
   }
 
-  private static Place place(Instruction one, int operand) {
-    return one.getOpKind(operand) == OpKind.MEMORY
-        ? new Place(one.getMemoryBase(), one.getMemoryDisplacement64())
-        : new Place(Register.getFullRegister(one.getOpRegister(operand)), null);
+  private static ValueLocation operandLocation(Instruction instruction, int operand) {
+    return instruction.getOpKind(operand) == OpKind.MEMORY
+        ? new ValueLocation(instruction.getMemoryBase(), instruction.getMemoryDisplacement64())
+        : new ValueLocation(Register.getFullRegister(instruction.getOpRegister(operand)), null);
   }
 }

@@ -10,21 +10,22 @@ import org.jspecify.annotations.Nullable;
 /// final `?` makes optional, or `@name` for a relative address of four bytes. `@name/1` has one
 /// byte, and `#name` is a number of four. A name that occurs twice has the same value.
 final class MachineCodeBytePattern {
-  record Match(long start, long end, Map<String, Long> values) {
+  record Match(long start, long end, Map<String, Long> captures) {
     long get(String name) {
-      return values.getOrDefault(name, -1L);
+      return captures.getOrDefault(name, -1L);
     }
   }
 
-  private final List<List<String>> forms;
+  private final List<List<String>> alternatives;
 
-  MachineCodeBytePattern(String... forms) {
-    this.forms = Arrays.stream(forms).map(form -> List.of(form.split(" "))).toList();
+  MachineCodeBytePattern(String... alternatives) {
+    this.alternatives =
+        Arrays.stream(alternatives).map(alternative -> List.of(alternative.split(" "))).toList();
   }
 
-  @Nullable Match at(ElfMemoryImage image, long start) {
-    for (List<String> form : forms) {
-      Match match = match(form, image, start);
+  @Nullable Match matchAt(ElfMemoryImage image, long start) {
+    for (List<String> tokens : alternatives) {
+      Match match = matchTokens(tokens, image, start);
       if (match != null) {
         return match;
       }
@@ -32,31 +33,34 @@ final class MachineCodeBytePattern {
     return null;
   }
 
-  private static @Nullable Match match(List<String> form, ElfMemoryImage image, long start) {
-    Map<String, Long> values = new HashMap<>();
-    long at = start;
-    for (String word : form) {
-      if (word.startsWith("@") || word.startsWith("#")) {
-        int width = word.endsWith("/1") ? 1 : 4;
-        if (!image.has(at, width, ElfMemoryImage.EXECUTE)) {
+  private static @Nullable Match matchTokens(
+      List<String> tokens, ElfMemoryImage image, long start) {
+    Map<String, Long> captures = new HashMap<>();
+    long address = start;
+    for (String token : tokens) {
+      if (token.startsWith("@") || token.startsWith("#")) {
+        int widthBytes = token.endsWith("/1") ? 1 : 4;
+        if (!image.isMapped(address, widthBytes, ElfMemoryImage.EXECUTE)) {
           return null;
         }
-        long value = image.signed(at, width) + (word.startsWith("@") ? at + width : 0);
-        Long earlier = values.put(word.substring(1).replace("/1", ""), value);
-        if (earlier != null && earlier != value) {
+        long value =
+            image.readSigned(address, widthBytes)
+                + (token.startsWith("@") ? address + widthBytes : 0);
+        Long previousValue = captures.put(token.substring(1).replace("/1", ""), value);
+        if (previousValue != null && previousValue != value) {
           return null;
         }
-        at += width;
+        address += widthBytes;
       } else {
-        int length = word.length() / 2;
-        if (image.has(at, length, ElfMemoryImage.EXECUTE)
-            && word.startsWith(image.hex(at, length))) {
-          at += length;
-        } else if (!word.endsWith("?")) {
+        int length = token.length() / 2;
+        if (image.isMapped(address, length, ElfMemoryImage.EXECUTE)
+            && token.startsWith(image.readHex(address, length))) {
+          address += length;
+        } else if (!token.endsWith("?")) {
           return null;
         }
       }
     }
-    return new Match(start, at, values);
+    return new Match(start, address, captures);
   }
 }

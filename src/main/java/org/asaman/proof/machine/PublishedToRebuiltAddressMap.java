@@ -21,213 +21,259 @@ import org.jspecify.annotations.Nullable;
 
 /// Says whether an address of the published file means the same as one of the rebuilt file.
 final class PublishedToRebuiltAddressMap {
-  final ElfSharedLibrary published;
-  final ElfSharedLibrary rebuilt;
-  final ElfFunctionAndDataBlocks structure;
+  final ElfSharedLibrary publishedLibrary;
+  final ElfSharedLibrary rebuiltLibrary;
+  final ElfFunctionAndDataBlocks rebuiltBlocks;
   final List<RebuiltX86FunctionLayout> functions;
-  private final BitSet insideFiller = new BitSet();
+  private final BitSet addressesInsideNopRuns = new BitSet();
 
   /// How far each block moved. These are guesses until the blocks have been compared.
-  final Map<Block, Long> shifts = new HashMap<>();
+  final Map<Block, Long> addressShifts = new HashMap<>();
 
   /// The published sizes of the blocks that have other instructions, and were proven to do the
   /// same.
-  final Map<Block, Long> rewritten = new HashMap<>();
+  final Map<Block, Long> rewrittenFunctionSizes = new HashMap<>();
 
   /// The entries of their tables of jumps, which that proof has followed.
-  final Set<Long> followed = new HashSet<>();
+  final Set<Long> verifiedJumpTableEntries = new HashSet<>();
 
-  private final Set<Long> entries = new HashSet<>();
+  private final Set<Long> rewrittenEntryPoints = new HashSet<>();
 
   /// The tables that a function jumps through to places of its own.
-  final Set<Long> switches = new HashSet<>();
+  final Set<Long> switchTableAddresses = new HashSet<>();
 
   /// The data that instructions refer to.
-  final Set<Long> referenced = new HashSet<>();
+  final Set<Long> referencedAddresses = new HashSet<>();
 
-  private final Map<Block, SortedMap<Long, List<Long>>> tables = new HashMap<>();
+  private final Map<Block, SortedMap<Long, List<Long>>> jumpTablesByFunction = new HashMap<>();
 
-  PublishedToRebuiltAddressMap(ElfSharedLibrary published, ElfSharedLibrary rebuilt) {
-    this.published = published;
-    this.rebuilt = rebuilt;
-    structure = new ElfFunctionAndDataBlocks(rebuilt);
+  PublishedToRebuiltAddressMap(ElfSharedLibrary publishedLibrary, ElfSharedLibrary rebuiltLibrary) {
+    this.publishedLibrary = publishedLibrary;
+    this.rebuiltLibrary = rebuiltLibrary;
+    rebuiltBlocks = new ElfFunctionAndDataBlocks(rebuiltLibrary);
     functions =
-        structure.functions.values().stream()
-            .map(block -> RebuiltX86FunctionLayout.decode(rebuilt.image(), structure, block))
+        rebuiltBlocks.functions.values().stream()
+            .map(block ->
+                RebuiltX86FunctionLayout.decode(rebuiltLibrary.image(), rebuiltBlocks, block))
             .toList();
-    functions.forEach(code ->
-        code.fillers()
-            .forEach(filler -> insideFiller.set((int) filler.start() + 1, (int) filler.end())));
-    functions.forEach(code ->
-        code.references().stream()
-            .filter(reference -> !reference.branch())
-            .forEach(reference -> referenced.add(reference.target())));
-    for (RebuiltX86FunctionLayout code : functions) {
-      for (Reference reference : code.references()) {
-        List<Long> jumps = reference.branch() ? List.of() : table(reference.target());
-        if (!jumps.isEmpty()) {
-          tables.computeIfAbsent(code.block(), _ -> new TreeMap<>()).put(reference.target(), jumps);
+    functions.forEach(function ->
+        function
+            .nopRuns()
+            .forEach(nopRun ->
+                addressesInsideNopRuns.set((int) nopRun.start() + 1, (int) nopRun.end())));
+    functions.forEach(function ->
+        function.references().stream()
+            .filter(reference -> !reference.isBranch())
+            .forEach(reference -> referencedAddresses.add(reference.target())));
+    for (RebuiltX86FunctionLayout function : functions) {
+      for (Reference reference : function.references()) {
+        List<Long> jumpTargets =
+            reference.isBranch() ? List.of() : readJumpTable(reference.target());
+        if (!jumpTargets.isEmpty()) {
+          jumpTablesByFunction
+              .computeIfAbsent(function.block(), _ -> new TreeMap<>())
+              .put(reference.target(), jumpTargets);
         }
       }
     }
-    tables.forEach(this::noteSwitches);
+    jumpTablesByFunction.forEach(this::recordSwitchTables);
   }
 
   /// A switch loads its table's address, adds an entry, and jumps there, with no call or jump
   /// between.
-  private void noteSwitches(Block function, Map<Long, List<Long>> own) {
-    Map<Integer, Long> loaded = new HashMap<>();
-    Map<Integer, Integer> readFrom = new HashMap<>();
-    Map<Integer, Long> summed = new HashMap<>();
-    for (Instruction one :
-        RebuiltX86FunctionLayout.instructions(rebuilt.image(), function.start(), function.size())) {
-      int register = one.getOp0Register();
-      Long table = summed.remove(register);
-      Integer base = readFrom.remove(register);
-      loaded.remove(register);
-      if (RebuiltX86FunctionLayout.End.of(one) != RebuiltX86FunctionLayout.End.RUNS_ON) {
-        loaded.clear();
-        summed.clear();
+  private void recordSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
+    Map<Integer, Long> tableAddressByRegister = new HashMap<>();
+    Map<Integer, Integer> baseByEntryRegister = new HashMap<>();
+    Map<Integer, Long> tableByTargetRegister = new HashMap<>();
+    for (Instruction instruction :
+        RebuiltX86FunctionLayout.decodeInstructions(
+            rebuiltLibrary.image(), function.start(), function.size())) {
+      int register = instruction.getOp0Register();
+      Long tableAddress = tableByTargetRegister.remove(register);
+      Integer baseRegister = baseByEntryRegister.remove(register);
+      tableAddressByRegister.remove(register);
+      if (RebuiltX86FunctionLayout.ControlFlow.of(instruction)
+          != RebuiltX86FunctionLayout.ControlFlow.RUNS_ON) {
+        tableAddressByRegister.clear();
+        tableByTargetRegister.clear();
       }
-      if (one.isJmpNearIndirect() && table != null && own.containsKey(table)) {
-        if (own.get(table).stream()
+      if (instruction.isJmpNearIndirect()
+          && tableAddress != null
+          && jumpTables.containsKey(tableAddress)) {
+        if (jumpTables.get(tableAddress).stream()
             .filter(target -> target != function.end())
-            .map(structure::blockAt)
+            .map(rebuiltBlocks::blockAt)
             .allMatch(block -> block != null && (block.equals(function) || block.isCold()))) {
-          switches.add(table);
+          switchTableAddresses.add(tableAddress);
         }
-      } else if (one.getMnemonic() == Mnemonic.LEA && one.isIPRelativeMemoryOperand()) {
-        loaded.put(register, one.ipRelativeMemoryAddress());
-      } else if (one.getMnemonic() == Mnemonic.MOVSXD && one.getMemoryIndexScale() == 4) {
-        readFrom.put(register, one.getMemoryBase());
-      } else if (one.getMnemonic() == Mnemonic.ADD
-          && base != null
-          && base == one.getOp1Register()
-          && loaded.containsKey(one.getOp1Register())) {
-        summed.put(register, loaded.get(one.getOp1Register()));
+      } else if (instruction.getMnemonic() == Mnemonic.LEA
+          && instruction.isIPRelativeMemoryOperand()) {
+        tableAddressByRegister.put(register, instruction.ipRelativeMemoryAddress());
+      } else if (instruction.getMnemonic() == Mnemonic.MOVSXD
+          && instruction.getMemoryIndexScale() == 4) {
+        baseByEntryRegister.put(register, instruction.getMemoryBase());
+      } else if (instruction.getMnemonic() == Mnemonic.ADD
+          && baseRegister != null
+          && baseRegister == instruction.getOp1Register()
+          && tableAddressByRegister.containsKey(instruction.getOp1Register())) {
+        tableByTargetRegister.put(
+            register, tableAddressByRegister.get(instruction.getOp1Register()));
       }
     }
   }
 
   /// Where the entries lead, if a table of distances to code starts here.
-  private List<Long> table(long start) {
+  private List<Long> readJumpTable(long start) {
     List<Long> targets = new ArrayList<>();
-    for (long at = start;
-        (at == start || !referenced.contains(at)) && structure.isDistance(at);
-        at += 4) {
-      targets.add(start + rebuilt.image().signed(at, 4));
+    for (long entryAddress = start;
+        (entryAddress == start || !referencedAddresses.contains(entryAddress))
+            && rebuiltBlocks.holdsRelativeOffset(entryAddress);
+        entryAddress += 4) {
+      targets.add(start + rebuiltLibrary.image().readSigned(entryAddress, 4));
     }
     return targets.stream()
-            .allMatch(target -> rebuilt.image().has(target, 1, ElfMemoryImage.EXECUTE))
+            .allMatch(target -> rebuiltLibrary.image().isMapped(target, 1, ElfMemoryImage.EXECUTE))
         ? targets
         : List.of();
   }
 
   /// The tables of jumps that a function of the rebuilt file refers to, by address.
-  SortedMap<Long, List<Long>> tables(Block function) {
-    return tables.getOrDefault(function, Collections.emptySortedMap());
+  SortedMap<Long, List<Long>> jumpTablesOf(Block function) {
+    return jumpTablesByFunction.getOrDefault(function, Collections.emptySortedMap());
   }
 
-  void rewritten(Block entry, Map<Block, Long> sizes, Map<Long, List<Long>> jumps) {
-    entries.add(entry.start());
-    rewritten.putAll(sizes);
-    jumps.forEach((start, targets) ->
-        LongStream.range(0, targets.size()).forEach(i -> followed.add(start + 4 * i)));
+  void recordRewrittenFunction(
+      Block entryBlock, Map<Block, Long> publishedSizes, Map<Long, List<Long>> jumpTables) {
+    rewrittenEntryPoints.add(entryBlock.start());
+    rewrittenFunctionSizes.putAll(publishedSizes);
+    jumpTables.forEach((start, targets) ->
+        LongStream.range(0, targets.size())
+            .forEach(i -> verifiedJumpTableEntries.add(start + 4 * i)));
   }
 
   /// The size of a function in the published file.
   long publishedSize(Block function) {
-    return rewritten.getOrDefault(function, function.size());
+    return rewrittenFunctionSizes.getOrDefault(function, function.size());
   }
 
   /// Where a reference leads in the published file, if its own block moved by `shift`.
-  long follow(Reference reference, long shift) {
+  long readPublishedTarget(Reference reference, long shift) {
     return reference.target()
         + shift
-        + published.image().signed(reference.field() + shift, reference.width())
-        - rebuilt.image().signed(reference.field(), reference.width());
+        + publishedLibrary
+            .image()
+            .readSigned(reference.operandAddress() + shift, reference.widthBytes())
+        - rebuiltLibrary.image().readSigned(reference.operandAddress(), reference.widthBytes());
   }
 
   /// The block that the address in a field of the rebuilt file belongs to.
-  @Nullable Block target(long field, long ours) {
-    Block named = structure.namedData(structure.links.get(field));
-    if (named != null) {
-      return named;
+  @Nullable Block findTargetBlock(long referenceAddress, long rebuiltAddress) {
+    Block symbolBlock =
+        rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(referenceAddress));
+    if (symbolBlock != null) {
+      return symbolBlock;
     }
-    return structure.isSlot(ours)
-            || structure.isStub(ours)
-            || rebuilt.startUp().roles.containsKey(ours)
+    return rebuiltBlocks.isInGot(rebuiltAddress)
+            || rebuiltBlocks.isInPlt(rebuiltAddress)
+            || rebuiltLibrary.startupCode().rolesByAddress.containsKey(rebuiltAddress)
         ? null
-        : structure.blockAt(ours);
+        : rebuiltBlocks.blockAt(rebuiltAddress);
   }
 
-  /// @param field where the rebuilt file holds the address, or 0 in a table of the loader
-  boolean same(long field, long ours, long theirs) {
-    Block ended = structure.namedEnds.get(ours);
-    if (ended != null
-        && structure.namedData(structure.links.get(field)) == null
-        && !Objects.equals(shifts.get(ended), theirs - ours)) {
+  /// @param referenceAddress where the rebuilt file holds the address, or 0 in a table of the
+  ///   loader
+  boolean addressesCorrespond(long referenceAddress, long rebuiltAddress, long publishedAddress) {
+    Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbol.get(rebuiltAddress);
+    if (blockEndingAtAddress != null
+        && rebuiltBlocks.findTargetDataBlock(
+                rebuiltBlocks.linkTimeRelocations.get(referenceAddress))
+            == null
+        && !Objects.equals(
+            addressShifts.get(blockEndingAtAddress), publishedAddress - rebuiltAddress)) {
       return false;
     }
-    Block block = target(field, ours);
-    if (block != null && rewritten.containsKey(block) && !entries.contains(ours)) {
+    Block block = findTargetBlock(referenceAddress, rebuiltAddress);
+    if (block != null
+        && rewrittenFunctionSizes.containsKey(block)
+        && !rewrittenEntryPoints.contains(rebuiltAddress)) {
       return false;
     }
     if (block != null) {
-      return Objects.equals(shifts.get(block), theirs - ours)
-          && (block.code() ? samePadding(block, ours, theirs) : !structure.isSkipped(ours));
+      return Objects.equals(addressShifts.get(block), publishedAddress - rebuiltAddress)
+          && (block.isCode()
+              ? paddingMatches(block, rebuiltAddress, publishedAddress)
+              : !rebuiltBlocks.isStartupPadding(rebuiltAddress));
     }
-    if (structure.isStub(ours)) {
-      String symbol = rebuilt.plt().symbol(ours);
-      return symbol != null && symbol.equals(published.plt().symbol(theirs));
+    if (rebuiltBlocks.isInPlt(rebuiltAddress)) {
+      String symbol = rebuiltLibrary.plt().resolveStub(rebuiltAddress);
+      return symbol != null && symbol.equals(publishedLibrary.plt().resolveStub(publishedAddress));
     }
-    if (structure.isSlot(ours)) {
-      return !structure.isSlot(field) && sameSlot(ours, theirs);
+    if (rebuiltBlocks.isInGot(rebuiltAddress)) {
+      return !rebuiltBlocks.isInGot(referenceAddress)
+          && gotSlotsMatch(rebuiltAddress, publishedAddress);
     }
-    CRuntimeStartupCodeDetector.Role role = rebuilt.startUp().roles.get(ours);
-    return role != null && role == published.startUp().roles.get(theirs);
+    CRuntimeStartupCodeDetector.StartupRole role =
+        rebuiltLibrary.startupCode().rolesByAddress.get(rebuiltAddress);
+    return role != null
+        && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
   }
 
   /// What looks like padding after a function can be a constant, if something refers to it.
-  private boolean samePadding(Block function, long ours, long theirs) {
-    return ours == function.end()
-        ? ElfPaddingValidator.sameAfter(rebuilt.image(), ours, published.image(), theirs)
-        : sameRestOfFiller(ours, theirs);
+  private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
+    return rebuiltAddress == function.end()
+        ? ElfPaddingValidator.hasEquivalentPadding(
+            rebuiltLibrary.image(), rebuiltAddress, publishedLibrary.image(), publishedAddress)
+        : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
   /// A jump into reordered no-operations could land in the middle of one.
-  private boolean sameRestOfFiller(long ours, long theirs) {
-    long rest = insideFiller.nextClearBit((int) ours) - ours;
-    return rest == 0 || rebuilt.image().hex(ours, rest).equals(published.image().hex(theirs, rest));
+  private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
+    long remainingBytes =
+        addressesInsideNopRuns.nextClearBit((int) rebuiltAddress) - rebuiltAddress;
+    return remainingBytes == 0
+        || rebuiltLibrary
+            .image()
+            .readHex(rebuiltAddress, remainingBytes)
+            .equals(publishedLibrary.image().readHex(publishedAddress, remainingBytes));
   }
 
-  private boolean sameSlot(long ours, long theirs) {
-    Relocation entry = rebuilt.relocations().all.get(ours);
-    if (entry == null
-        || !sameRelocation(entry, theirs)
-        || rebuilt.image().staysWritable(ours) != published.image().staysWritable(theirs)) {
+  private boolean gotSlotsMatch(long rebuiltAddress, long publishedAddress) {
+    Relocation relocation = rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress);
+    if (relocation == null
+        || !relocationMatches(relocation, publishedAddress)
+        || rebuiltLibrary.image().staysWritable(rebuiltAddress)
+            != publishedLibrary.image().staysWritable(publishedAddress)) {
       return false;
     }
-    published.relocations().useSlot(theirs);
-    if (entry.type() == ElfRelocationTable.TLS_MODULE) {
+    publishedLibrary.relocations().markGotSlotUsed(publishedAddress);
+    if (relocation.type() == ElfRelocationTable.R_X86_64_DTPMOD64) {
       // The next word is the variable's offset.
-      Relocation offset = rebuilt.relocations().all.get(ours + 8);
-      published.relocations().useSlot(theirs + 8);
-      return offset != null
-          ? sameRelocation(offset, theirs + 8)
-          : !published.relocations().touches(theirs + 8, 8)
-              && rebuilt.image().read(ours + 8, 8) == published.image().read(theirs + 8, 8);
+      Relocation offsetRelocation =
+          rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress + 8);
+      publishedLibrary.relocations().markGotSlotUsed(publishedAddress + 8);
+      return offsetRelocation != null
+          ? relocationMatches(offsetRelocation, publishedAddress + 8)
+          : !publishedLibrary.relocations().overlaps(publishedAddress + 8, 8)
+              && rebuiltLibrary.image().readUnsigned(rebuiltAddress + 8, 8)
+                  == publishedLibrary.image().readUnsigned(publishedAddress + 8, 8);
     }
     return true;
   }
 
-  boolean sameRelocation(Relocation ours, long address) {
-    Relocation theirs = published.relocations().all.get(address);
-    return theirs != null
-        && ours.type() == theirs.type()
-        && ours.symbol().key().equals(theirs.symbol().key())
-        && (ours.type() == ElfRelocationTable.RELATIVE
-            ? same(ours.address(), ours.addend(), theirs.addend())
-            : ours.addend() == theirs.addend());
+  boolean relocationMatches(Relocation rebuiltRelocation, long publishedAddress) {
+    Relocation publishedRelocation =
+        publishedLibrary.relocations().entriesByAddress.get(publishedAddress);
+    return publishedRelocation != null
+        && rebuiltRelocation.type() == publishedRelocation.type()
+        && rebuiltRelocation
+            .symbol()
+            .versionedName()
+            .equals(publishedRelocation.symbol().versionedName())
+        && (rebuiltRelocation.type() == ElfRelocationTable.R_X86_64_RELATIVE
+            ? addressesCorrespond(
+                rebuiltRelocation.address(),
+                rebuiltRelocation.addend(),
+                publishedRelocation.addend())
+            : rebuiltRelocation.addend() == publishedRelocation.addend());
   }
 }

@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
 /// A decoded function of the rebuilt file.
 ///
 /// @param references the operands that lead out of the function
-/// @param end whether the last instruction continues with what follows the function
+/// @param finalControlFlow whether the last instruction continues with what follows the function
 record RebuiltX86FunctionLayout(
     Block block,
     List<RebuiltX86FunctionLayout.Reference> references,
-    List<RebuiltX86FunctionLayout.Filler> fillers,
-    RebuiltX86FunctionLayout.End end) {
-  enum End {
+    List<RebuiltX86FunctionLayout.NopRun> nopRuns,
+    RebuiltX86FunctionLayout.ControlFlow finalControlFlow) {
+  enum ControlFlow {
     STOPS,
     CALLS,
     RUNS_ON;
 
-    static End of(Instruction last) {
-      return switch (last.getFlowControl()) {
+    static ControlFlow of(Instruction instruction) {
+      return switch (instruction.getFlowControl()) {
         case FlowControl.RETURN,
             FlowControl.UNCONDITIONAL_BRANCH,
             FlowControl.INDIRECT_BRANCH,
             FlowControl.EXCEPTION ->
             STOPS;
         default ->
-            switch (last.getMnemonic()) {
+            switch (instruction.getMnemonic()) {
               case Mnemonic.INT3 -> STOPS;
               case Mnemonic.CALL -> CALLS;
               default -> RUNS_ON;
@@ -48,108 +48,111 @@ record RebuiltX86FunctionLayout(
     }
   }
 
-  /// An operand at the address `field` that holds the distance to `target`.
-  record Reference(int field, int width, long target, boolean branch) {
+  /// An operand at the address `operandAddress` that holds the distance to `target`.
+  record Reference(int operandAddress, int widthBytes, long target, boolean isBranch) {
     int end() {
-      return field + width;
+      return operandAddress + widthBytes;
     }
   }
 
   /// No-operations in a row, with no jump into their middle. Assemblers differ in their order.
-  record Filler(long start, long end) {
-    boolean reordered(ElfMemoryImage rebuilt, ElfMemoryImage published, long shift) {
-      List<String> ours = sorted(rebuilt, 0);
-      return !ours.isEmpty() && ours.equals(sorted(published, shift));
+  record NopRun(long start, long end) {
+    boolean matchesIgnoringOrder(
+        ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long shift) {
+      List<String> rebuiltNops = readSortedNops(rebuiltImage, 0);
+      return !rebuiltNops.isEmpty() && rebuiltNops.equals(readSortedNops(publishedImage, shift));
     }
 
-    private List<String> sorted(ElfMemoryImage image, long shift) {
+    private List<String> readSortedNops(ElfMemoryImage image, long shift) {
       List<String> instructions = new ArrayList<>();
-      for (long at = start + shift; at < end + shift; ) {
-        int step = ElfPaddingValidator.noOperation(image, at, end + shift);
-        if (step == 0) {
+      for (long address = start + shift; address < end + shift; ) {
+        int nopLength = ElfPaddingValidator.nopLengthAt(image, address, end + shift);
+        if (nopLength == 0) {
           return List.of();
         }
-        instructions.add(image.hex(at, step));
-        at += step;
+        instructions.add(image.readHex(address, nopLength));
+        address += nopLength;
       }
       return instructions.stream().sorted().toList();
     }
   }
 
-  static Decoder decoder(ElfMemoryImage image, long start, long size) {
-    return decoder(image, start, size, DecoderOptions.NONE);
+  static Decoder createDecoder(ElfMemoryImage image, long start, long size) {
+    return createDecoder(image, start, size, DecoderOptions.NONE);
   }
 
-  static Decoder decoder(ElfMemoryImage image, long start, long size, int options) {
+  static Decoder createDecoder(ElfMemoryImage image, long start, long size, int options) {
     return new Decoder(
         64,
-        new ByteArrayCodeReader(image.file, image.offset(start, size), (int) size),
+        new ByteArrayCodeReader(image.fileBytes, image.toFileOffset(start, size), (int) size),
         start,
         options);
   }
 
-  static List<Instruction> instructions(ElfMemoryImage image, long start, long size) {
-    Decoder decoder = decoder(image, start, size);
-    List<Instruction> all = new ArrayList<>();
+  static List<Instruction> decodeInstructions(ElfMemoryImage image, long start, long size) {
+    Decoder decoder = createDecoder(image, start, size);
+    List<Instruction> instructions = new ArrayList<>();
     while (decoder.getIP() < start + size) {
-      all.add(decoder.decode());
+      instructions.add(decoder.decode());
     }
-    return all;
+    return instructions;
   }
 
   static RebuiltX86FunctionLayout decode(
-      ElfMemoryImage image, ElfFunctionAndDataBlocks structure, Block block) {
-    Decoder decoder = decoder(image, block.start(), block.size());
+      ElfMemoryImage image, ElfFunctionAndDataBlocks blocks, Block block) {
+    Decoder decoder = createDecoder(image, block.start(), block.size());
     var instruction = new Instruction();
     List<Reference> references = new ArrayList<>();
-    var idle = new BitSet();
-    var targets = new BitSet();
-    int linked = 0;
-    End end = End.RUNS_ON;
+    var nopBytes = new BitSet();
+    var internalTargets = new BitSet();
+    int relocationCount = 0;
+    ControlFlow finalControlFlow = ControlFlow.RUNS_ON;
     while (decoder.getIP() < block.end()) {
       decoder.decode(instruction);
       if (instruction.isInvalid()) {
         throw new ElfProofFailedException(
             UNSUPPORTED, "data among the instructions of " + block.name());
       }
-      Reference reference = reference(decoder, instruction);
+      Reference reference = extractReference(decoder, instruction);
       if (reference != null) {
-        boolean hasLink = structure.links.containsKey((long) reference.field);
-        linked += hasLink ? 1 : 0;
-        if (hasLink || reference.target < block.start() || reference.target >= block.end()) {
+        boolean hasRelocation =
+            blocks.linkTimeRelocations.containsKey((long) reference.operandAddress);
+        relocationCount += hasRelocation ? 1 : 0;
+        if (hasRelocation || reference.target < block.start() || reference.target >= block.end()) {
           references.add(reference);
         } else {
-          targets.set((int) (reference.target - block.start()));
+          internalTargets.set((int) (reference.target - block.start()));
         }
       }
       if (instruction.getMnemonic() != Mnemonic.NOP) {
-        end = End.of(instruction);
-      } else if (ElfPaddingValidator.noOperation(image, instruction.getIP(), decoder.getIP()) > 0) {
-        idle.set(
+        finalControlFlow = ControlFlow.of(instruction);
+      } else if (ElfPaddingValidator.nopLengthAt(image, instruction.getIP(), decoder.getIP()) > 0) {
+        nopBytes.set(
             (int) (instruction.getIP() - block.start()), (int) (decoder.getIP() - block.start()));
       }
     }
     require(
-        linked == structure.links.subMap(block.start(), block.end()).size(),
+        relocationCount == blocks.linkTimeRelocations.subMap(block.start(), block.end()).size(),
         UNSUPPORTED,
         "an address in " + block.name());
-    return new RebuiltX86FunctionLayout(block, references, fillers(block, idle, targets), end);
+    return new RebuiltX86FunctionLayout(
+        block, references, findNopRuns(block, nopBytes, internalTargets), finalControlFlow);
   }
 
-  private static List<Filler> fillers(Block block, BitSet idle, BitSet targets) {
-    List<Filler> fillers = new ArrayList<>();
-    for (int from = idle.nextSetBit(0); from >= 0; ) {
+  private static List<NopRun> findNopRuns(Block block, BitSet nopBytes, BitSet internalTargets) {
+    List<NopRun> nopRuns = new ArrayList<>();
+    for (int from = nopBytes.nextSetBit(0); from >= 0; ) {
       int to = from + 1;
-      while (idle.get(to) && !targets.get(to)) {
+      while (nopBytes.get(to) && !internalTargets.get(to)) {
         to++;
       }
-      fillers.add(new Filler(block.start() + from, block.start() + to));
-      from = idle.nextSetBit(to);
+      nopRuns.add(new NopRun(block.start() + from, block.start() + to));
+      from = nopBytes.nextSetBit(to);
     }
-    return fillers;
+    return nopRuns;
   }
 
-  static @Nullable Reference reference(Decoder decoder, Instruction instruction) {
+  static @Nullable Reference extractReference(Decoder decoder, Instruction instruction) {
     int start = (int) instruction.getIP();
     if (instruction.isIPRelativeMemoryOperand()) {
       return new Reference(
@@ -170,35 +173,44 @@ record RebuiltX86FunctionLayout(
   }
 
   /// Whether the published file has the same bytes at this address, apart from the references.
-  boolean fits(ElfMemoryImage rebuilt, ElfMemoryImage published, long address) {
-    if (!published.has(address, block.size(), ElfMemoryImage.EXECUTE)) {
+  boolean matchesBytesAt(ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long address) {
+    if (!publishedImage.isMapped(address, block.size(), ElfMemoryImage.EXECUTE)) {
       return false;
     }
-    int ours = rebuilt.offset(block.start(), block.size());
-    int theirs = published.offset(address, block.size());
+    int rebuiltOffset = rebuiltImage.toFileOffset(block.start(), block.size());
+    int publishedOffset = publishedImage.toFileOffset(address, block.size());
     int size = (int) block.size();
-    int reference = 0;
-    int filler = 0;
+    int referenceIndex = 0;
+    int nopRunIndex = 0;
     for (int from = 0; ; ) {
-      int same =
+      int matchingLength =
           Arrays.mismatch(
-              rebuilt.file, ours + from, ours + size, published.file, theirs + from, theirs + size);
-      if (same < 0) {
+              rebuiltImage.fileBytes,
+              rebuiltOffset + from,
+              rebuiltOffset + size,
+              publishedImage.fileBytes,
+              publishedOffset + from,
+              publishedOffset + size);
+      if (matchingLength < 0) {
         return true;
       }
-      long at = block.start() + from + same;
-      while (reference < references.size() && references.get(reference).end() <= at) {
-        reference++;
+      long mismatchAddress = block.start() + from + matchingLength;
+      while (referenceIndex < references.size()
+          && references.get(referenceIndex).end() <= mismatchAddress) {
+        referenceIndex++;
       }
-      while (filler < fillers.size() && fillers.get(filler).end <= at) {
-        filler++;
+      while (nopRunIndex < nopRuns.size() && nopRuns.get(nopRunIndex).end <= mismatchAddress) {
+        nopRunIndex++;
       }
-      if (reference < references.size() && references.get(reference).field <= at) {
-        from = (int) (references.get(reference).end() - block.start());
-      } else if (filler < fillers.size()
-          && fillers.get(filler).start <= at
-          && fillers.get(filler).reordered(rebuilt, published, address - block.start())) {
-        from = (int) (fillers.get(filler).end - block.start());
+      if (referenceIndex < references.size()
+          && references.get(referenceIndex).operandAddress <= mismatchAddress) {
+        from = (int) (references.get(referenceIndex).end() - block.start());
+      } else if (nopRunIndex < nopRuns.size()
+          && nopRuns.get(nopRunIndex).start <= mismatchAddress
+          && nopRuns
+              .get(nopRunIndex)
+              .matchesIgnoringOrder(rebuiltImage, publishedImage, address - block.start())) {
+        from = (int) (nopRuns.get(nopRunIndex).end - block.start());
       } else {
         return false;
       }

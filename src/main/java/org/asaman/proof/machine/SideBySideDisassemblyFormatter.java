@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
-import org.asaman.proof.machine.ElfEquivalenceResult.Row;
+import org.asaman.proof.machine.ElfEquivalenceResult.DisassemblyRow;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
@@ -17,132 +17,159 @@ import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 /// Puts the instructions of two functions side by side. The proof does not depend on it.
 final class SideBySideDisassemblyFormatter {
   private static final int MAX_ROWS = 40;
-  private static final int WINDOW = 500;
-  private static final int MAX_BYTES = 1 << 18;
-  private static final int CONTEXT = 2;
+  private static final int MAX_DIFFED_INSTRUCTIONS = 500;
+  private static final int MAX_DISASSEMBLED_BYTES = 1 << 18;
+  private static final int CONTEXT_ROWS = 2;
 
-  /// @param shape the bytes without an address
-  private record Line(String text, String shape, int field) {}
+  /// @param comparisonKey the bytes without an address
+  private record InstructionLine(String text, String comparisonKey, int operandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}
 
-  /// @param wrong the fields of the rebuilt function whose references lead elsewhere
-  static List<Row> rows(
-      PublishedToRebuiltAddressMap pair, Block block, long start, long size, Set<Integer> wrong) {
-    List<Line> theirs = lines(pair.published, start, size);
-    List<Line> ours = lines(pair.rebuilt, block.start(), block.size());
-    int first = 0;
-    while (first < Math.min(theirs.size(), ours.size())
-        && alike(theirs.get(first), ours.get(first), wrong)) {
-      first++;
+  /// @param mismatchedOperands the fields of the rebuilt function whose references lead elsewhere
+  static List<DisassemblyRow> formatDiff(
+      PublishedToRebuiltAddressMap addressMap,
+      Block rebuiltFunction,
+      long publishedStart,
+      long publishedSize,
+      Set<Integer> mismatchedOperands) {
+    List<InstructionLine> publishedLines =
+        disassemble(addressMap.publishedLibrary, publishedStart, publishedSize);
+    List<InstructionLine> rebuiltLines =
+        disassemble(addressMap.rebuiltLibrary, rebuiltFunction.start(), rebuiltFunction.size());
+    int firstDifference = 0;
+    while (firstDifference < Math.min(publishedLines.size(), rebuiltLines.size())
+        && linesMatch(
+            publishedLines.get(firstDifference),
+            rebuiltLines.get(firstDifference),
+            mismatchedOperands)) {
+      firstDifference++;
     }
-    List<Row> rows = new ArrayList<>();
-    if (theirs.size() == ours.size() && (first == ours.size() || !wrong.isEmpty())) {
-      for (int i = 0; i < ours.size(); i++) {
-        Line left = theirs.get(i);
-        Line right = ours.get(i);
+    List<DisassemblyRow> rows = new ArrayList<>();
+    if (publishedLines.size() == rebuiltLines.size()
+        && (firstDifference == rebuiltLines.size() || !mismatchedOperands.isEmpty())) {
+      for (int i = 0; i < rebuiltLines.size(); i++) {
+        InstructionLine publishedLine = publishedLines.get(i);
+        InstructionLine rebuiltLine = rebuiltLines.get(i);
         rows.add(
-            new Row(
-                left.text,
-                right.text,
-                wrong.isEmpty()
-                    ? !left.text.contains("start+") || left.text.equals(right.text)
-                    : alike(left, right, wrong)));
+            new DisassemblyRow(
+                publishedLine.text,
+                rebuiltLine.text,
+                mismatchedOperands.isEmpty()
+                    ? !publishedLine.text.contains("start+")
+                        || publishedLine.text.equals(rebuiltLine.text)
+                    : linesMatch(publishedLine, rebuiltLine, mismatchedOperands)));
       }
     } else {
-      int from = Math.max(0, first - CONTEXT);
-      align(
-          theirs.stream().skip(from).limit(WINDOW).toList(),
-          ours.stream().skip(from).limit(WINDOW).toList(),
+      int windowStart = Math.max(0, firstDifference - CONTEXT_ROWS);
+      appendAlignedRows(
+          publishedLines.stream().skip(windowStart).limit(MAX_DIFFED_INSTRUCTIONS).toList(),
+          rebuiltLines.stream().skip(windowStart).limit(MAX_DIFFED_INSTRUCTIONS).toList(),
           rows);
     }
-    var shown = new BitSet();
+    var visibleRows = new BitSet();
     for (int i = 0; i < rows.size(); i++) {
       if (!rows.get(i).equal()) {
-        shown.set(Math.max(0, i - CONTEXT), Math.min(rows.size(), i + CONTEXT + 1));
+        visibleRows.set(Math.max(0, i - CONTEXT_ROWS), Math.min(rows.size(), i + CONTEXT_ROWS + 1));
       }
     }
-    return shown.stream().limit(MAX_ROWS).mapToObj(rows::get).toList();
+    return visibleRows.stream().limit(MAX_ROWS).mapToObj(rows::get).toList();
   }
 
-  private static boolean alike(Line theirs, Line ours, Set<Integer> wrong) {
-    return theirs.shape.equals(ours.shape) && !wrong.contains(ours.field);
+  private static boolean linesMatch(
+      InstructionLine publishedLine, InstructionLine rebuiltLine, Set<Integer> mismatchedOperands) {
+    return publishedLine.comparisonKey.equals(rebuiltLine.comparisonKey)
+        && !mismatchedOperands.contains(rebuiltLine.operandAddress);
   }
 
-  private static void align(List<Line> theirs, List<Line> ours, List<Row> rows) {
+  private static void appendAlignedRows(
+      List<InstructionLine> publishedLines,
+      List<InstructionLine> rebuiltLines,
+      List<DisassemblyRow> rows) {
     var deltas =
         DiffUtils.diff(
-                theirs.stream().map(Line::shape).toList(),
-                ours.stream().map(Line::shape).toList(),
+                publishedLines.stream().map(InstructionLine::comparisonKey).toList(),
+                rebuiltLines.stream().map(InstructionLine::comparisonKey).toList(),
                 true)
             .getDeltas();
     for (var delta : deltas) {
-      var left = delta.getSource();
-      var right = delta.getTarget();
-      if (left.getPosition() + left.size() == WINDOW
-          && right.getPosition() + right.size() == WINDOW
-          && rows.size() > CONTEXT) {
+      var publishedChunk = delta.getSource();
+      var rebuiltChunk = delta.getTarget();
+      if (publishedChunk.getPosition() + publishedChunk.size() == MAX_DIFFED_INSTRUCTIONS
+          && rebuiltChunk.getPosition() + rebuiltChunk.size() == MAX_DIFFED_INSTRUCTIONS
+          && rows.size() > CONTEXT_ROWS) {
         break;
       }
-      boolean equal = left.getLines().equals(right.getLines());
-      for (int i = 0; i < Math.max(left.size(), right.size()); i++) {
+      boolean isEqual = publishedChunk.getLines().equals(rebuiltChunk.getLines());
+      for (int i = 0; i < Math.max(publishedChunk.size(), rebuiltChunk.size()); i++) {
         rows.add(
-            new Row(
-                i < left.size() ? theirs.get(left.getPosition() + i).text : "",
-                i < right.size() ? ours.get(right.getPosition() + i).text : "",
-                equal));
+            new DisassemblyRow(
+                i < publishedChunk.size()
+                    ? publishedLines.get(publishedChunk.getPosition() + i).text
+                    : "",
+                i < rebuiltChunk.size()
+                    ? rebuiltLines.get(rebuiltChunk.getPosition() + i).text
+                    : "",
+                isEqual));
       }
     }
   }
 
-  private static List<Line> lines(ElfSharedLibrary library, long start, long size) {
+  private static List<InstructionLine> disassemble(
+      ElfSharedLibrary library, long start, long size) {
     ElfMemoryImage image = library.image();
-    List<Line> lines = new ArrayList<>();
-    if (!image.has(start, size, ElfMemoryImage.EXECUTE)) {
+    List<InstructionLine> lines = new ArrayList<>();
+    if (!image.isMapped(start, size, ElfMemoryImage.EXECUTE)) {
       return lines;
     }
-    Decoder decoder = RebuiltX86FunctionLayout.decoder(image, start, size);
+    Decoder decoder = RebuiltX86FunctionLayout.createDecoder(image, start, size);
     var formatter = new FastFormatter();
     var instruction = new Instruction();
-    while (decoder.getIP() < start + Math.min(size, MAX_BYTES)) {
+    while (decoder.getIP() < start + Math.min(size, MAX_DISASSEMBLED_BYTES)) {
       decoder.decode(instruction);
       var output = new FastStringOutput();
       formatter.format(instruction, output);
       String text = output.toString();
-      var shape = new StringBuilder(image.hex(instruction.getIP(), instruction.getLength()));
-      if (ElfPaddingValidator.noOperation(image, instruction.getIP(), decoder.getIP()) > 0) {
-        shape.setLength(0);
+      var comparisonKey =
+          new StringBuilder(image.readHex(instruction.getIP(), instruction.getLength()));
+      if (ElfPaddingValidator.nopLengthAt(image, instruction.getIP(), decoder.getIP()) > 0) {
+        comparisonKey.setLength(0);
       }
-      Reference reference = RebuiltX86FunctionLayout.reference(decoder, instruction);
+      Reference reference = RebuiltX86FunctionLayout.extractReference(decoder, instruction);
       if (reference != null) {
-        int at = 2 * (int) (reference.field() - instruction.getIP());
-        shape.delete(at, at + 2 * reference.width());
+        int hexOffset = 2 * (int) (reference.operandAddress() - instruction.getIP());
+        comparisonKey.delete(hexOffset, hexOffset + 2 * reference.widthBytes());
         long target = reference.target();
         text =
-            reference.branch() && target >= start && target < start + size
+            reference.isBranch() && target >= start && target < start + size
                 ? text.substring(0, text.lastIndexOf(' ') + 1) + "start+" + (target - start)
-                : text + meaning(library, target);
+                : text + describeTarget(library, target);
       }
-      lines.add(new Line(text, shape.toString(), reference == null ? 0 : reference.field()));
+      lines.add(
+          new InstructionLine(
+              text, comparisonKey.toString(), reference == null ? 0 : reference.operandAddress()));
     }
     return lines;
   }
 
   /// The import or the start of the string at an address.
-  private static String meaning(ElfSharedLibrary library, long address) {
-    Relocation slot = library.relocations().all.get(address);
-    String symbol = slot == null ? library.plt().knownStub(address) : slot.symbol().name();
+  private static String describeTarget(ElfSharedLibrary library, long address) {
+    Relocation relocation = library.relocations().entriesByAddress.get(address);
+    String symbol =
+        relocation == null
+            ? library.plt().findCachedStubSymbol(address)
+            : relocation.symbol().name();
     if (symbol != null && !symbol.isEmpty()) {
       return " <" + symbol.substring(0, Math.min(80, symbol.length())) + ">";
     }
     ElfMemoryImage image = library.image();
     var text = new StringBuilder();
-    for (long at = address;
+    for (long position = address;
         text.length() < 30
-            && image.has(at, 1, ElfMemoryImage.READ)
-            && !image.has(at, 1, ElfMemoryImage.EXECUTE);
-        at++) {
-      char c = (char) image.read(at, 1);
+            && image.isMapped(position, 1, ElfMemoryImage.READ)
+            && !image.isMapped(position, 1, ElfMemoryImage.EXECUTE);
+        position++) {
+      char c = (char) image.readUnsigned(position, 1);
       if (c < ' ' || c > '~') {
         break;
       }

@@ -31,209 +31,237 @@ import org.jspecify.annotations.Nullable;
 /// Compilers and assembly use more than the calling convention within one file: a caller may keep a
 /// value in a register that its callee happens to leave alone, or take a result from any register.
 final class X86RegisterUsageAnalyzer {
-  private static final Pattern NO_RETURN =
+  private static final Pattern NO_RETURN_IMPORTS =
       Pattern.compile(
           "(abort|_?exit|__assert_fail|__stack_chk_fail|_Unwind_Resume|__cxa_(throw|rethrow|bad_cast|bad_typeid|call_unexpected|throw_bad_array_new_length)|_ZSt9terminatev|_ZSt\\d+__throw_\\w+|_Py_FatalErrorFunc|Py_FatalError|(sig|_)?longjmp)(@.*)?");
 
   /// Imports that take no variable arguments: most of CPython's, and the most used of libc.
-  private static final Pattern FIXED_ARGUMENTS =
+  private static final Pattern NON_VARIADIC_IMPORTS =
       Pattern.compile(
           "((?!.*(Format|[pP]rintf|Arg|Build|Call|Pack|Sys_|Warn|Error|Emit|Writer_))_?Py\\w+|mem(cpy|move|set|cmp|chr)|str(len|n?cmp|chr)|[mc]alloc|realloc|free|_Z\\w*[^z@])(@.*)?");
 
-  private static final int MOST_STEPS = 200_000;
-  private static final long RAX = 1;
+  private static final int MAX_STEPS = 200_000;
+  private static final long RAX_MASK = 1;
 
-  /// @param reads what may be read before it is written
-  /// @param passes what may still be unwritten at a return
-  private record Uses(long reads, long passes) {}
+  /// @param readMask what may be read before it is written
+  /// @param unchangedMask what may still be unwritten at a return
+  private record RegisterUsage(long readMask, long unchangedMask) {}
 
   /// What a function and all that it calls write themselves.
   ///
-  /// @param callsOut whether they call another file, so that compilers take all for changed
-  /// @param jumpsAnywhere whether they jump to a computed address, which may be another file's
-  private record Changes(long written, boolean callsOut, boolean jumpsAnywhere) {
-    long atLeast() {
-      return callsOut ? X86RegisterBitmasks.SCRATCH : written;
+  /// @param callsExternalCode whether they call another file, so that compilers take all for
+  ///   changed
+  /// @param hasUnknownJumpTarget whether they jump to a computed address, which may be another
+  ///   file's
+  private record Clobbers(long writeMask, boolean callsExternalCode, boolean hasUnknownJumpTarget) {
+    long minClobberMask() {
+      return callsExternalCode ? X86RegisterBitmasks.CALLER_SAVED : writeMask;
     }
 
-    long atMost() {
-      return jumpsAnywhere ? X86RegisterBitmasks.SCRATCH : atLeast();
+    long maxClobberMask() {
+      return hasUnknownJumpTarget ? X86RegisterBitmasks.CALLER_SAVED : minClobberMask();
     }
   }
 
-  private final PublishedToRebuiltAddressMap pair;
+  private final PublishedToRebuiltAddressMap addressMap;
   private final ElfMemoryImage image;
-  private final Map<Block, Changes> knownChanges = new HashMap<>();
-  private final InstructionInfoFactory facts = new InstructionInfoFactory();
-  private final Map<Long, X86CallingConventions.Callee> callees = new HashMap<>();
-  private final Set<Block> runningOn;
+  private final Map<Block, Clobbers> clobbersCache = new HashMap<>();
+  private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
+  private final Map<Long, X86CallingConventions.CalleeEffects> calleeEffectsCache = new HashMap<>();
+  private final Set<Block> fallThroughFunctions;
 
   /// Functions without an instruction. GCC jumps to one where it knows that this never happens.
-  private final Set<Long> empty;
+  private final Set<Long> emptyFunctionAddresses;
 
-  private final Map<String, Long> exports = new HashMap<>();
+  private final Map<String, Long> exportAddresses = new HashMap<>();
 
   /// For each function, the instructions of other functions that lead into it: the address after
   /// each call, and each jump negated.
-  private final Map<Block, List<Long>> entrances = new HashMap<>();
+  private final Map<Block, List<Long>> incomingEdges = new HashMap<>();
 
-  X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap pair) {
-    this.pair = pair;
-    image = pair.rebuilt.image();
-    pair.rebuilt.symbols().stream()
-        .filter(ElfDynamicSymbolReader.Symbol::defined)
-        .forEach(symbol -> exports.put(symbol.key(), symbol.value()));
-    empty =
-        pair.structure.sections.labels().stream()
-            .filter(label -> label.function() && label.size() == 0 && label.start() > 0)
-            .map(ElfSectionsAndSymbols.Label::start)
+  X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+    image = addressMap.rebuiltLibrary.image();
+    addressMap.rebuiltLibrary.symbols().stream()
+        .filter(ElfDynamicSymbolReader.DynamicSymbol::isDefined)
+        .forEach(symbol -> exportAddresses.put(symbol.versionedName(), symbol.value()));
+    emptyFunctionAddresses =
+        addressMap.rebuiltBlocks.sections.symbols().stream()
+            .filter(symbol -> symbol.isFunction() && symbol.size() == 0 && symbol.start() > 0)
+            .map(ElfSectionsAndSymbols.SymbolEntry::start)
             .collect(Collectors.toSet());
-    runningOn =
-        pair.functions.stream()
-            .filter(code -> code.end() == RebuiltX86FunctionLayout.End.RUNS_ON)
+    fallThroughFunctions =
+        addressMap.functions.stream()
+            .filter(
+                layout -> layout.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.RUNS_ON)
             .map(RebuiltX86FunctionLayout::block)
             .collect(Collectors.toSet());
-    for (RebuiltX86FunctionLayout code : pair.functions) {
-      Block follower = follower(code.block());
-      if (follower != null) {
-        entrances.computeIfAbsent(follower, _ -> new ArrayList<>()).add(-code.block().start());
+    for (RebuiltX86FunctionLayout layout : addressMap.functions) {
+      Block nextFunction = findFallThroughTarget(layout.block());
+      if (nextFunction != null) {
+        incomingEdges
+            .computeIfAbsent(nextFunction, _ -> new ArrayList<>())
+            .add(-layout.block().start());
       }
-      for (Reference reference : code.references()) {
-        Block target = reference.branch() ? function(reference.target()) : null;
+      for (Reference reference : layout.references()) {
+        Block target = reference.isBranch() ? findFunctionAt(reference.target()) : null;
         if (target != null) {
-          boolean isCall = reference.width() == 4 && image.read(reference.field() - 1L, 1) == 0xe8;
-          entrances
+          boolean isCall =
+              reference.widthBytes() == 4
+                  && image.readUnsigned(reference.operandAddress() - 1L, 1) == 0xe8;
+          incomingEdges
               .computeIfAbsent(target, _ -> new ArrayList<>())
-              .add(isCall ? (long) reference.end() : -reference.field());
+              .add(isCall ? (long) reference.end() : -reference.operandAddress());
         }
       }
     }
   }
 
-  X86CallingConventions of(Block function) {
-    long results =
-        X86RegisterBitmasks.RESULTS
-            | (X86RegisterBitmasks.SCRATCH
-                & ~knownChanges.computeIfAbsent(function, this::changes).atLeast())
-            | uses(returnsOf(function), false).reads;
+  X86CallingConventions conventionsFor(Block function) {
+    long returnRegisterMask =
+        X86RegisterBitmasks.RETURN_REGISTERS
+            | (X86RegisterBitmasks.CALLER_SAVED
+                & ~clobbersCache.computeIfAbsent(function, this::computeClobbers).minClobberMask())
+            | analyzeUsage(findReturnAddresses(function), false).readMask;
     return new X86CallingConventions() {
       @Override
-      public Callee callee(long address) {
-        return X86RegisterUsageAnalyzer.this.callee(address);
+      public CalleeEffects calleeEffectsAt(long address) {
+        return X86RegisterUsageAnalyzer.this.analyzeCallee(address);
       }
 
       @Override
-      public long results() {
-        return results;
+      public long returnRegisterMask() {
+        return returnRegisterMask;
       }
     };
   }
 
-  private X86CallingConventions.Callee callee(long address) {
-    return callees.computeIfAbsent(
+  private X86CallingConventions.CalleeEffects analyzeCallee(long address) {
+    return calleeEffectsCache.computeIfAbsent(
         address,
         _ -> {
-          Block function = function(address);
+          Block function = findFunctionAt(address);
           if (function != null) {
-            Uses uses = uses(List.of(address), true);
-            Changes changes = knownChanges.computeIfAbsent(function, this::changes);
+            RegisterUsage usage = analyzeUsage(List.of(address), true);
+            Clobbers clobbers = clobbersCache.computeIfAbsent(function, this::computeClobbers);
             // Even a callee that changes everything may hand an argument back as its result.
-            long mayKeep =
-                changes.callsOut
-                    ? X86RegisterBitmasks.ARGUMENTS & X86RegisterBitmasks.RESULTS
-                    : X86RegisterBitmasks.SCRATCH;
-            return new X86CallingConventions.Callee(
-                uses.reads, changes.atMost(), uses.passes & mayKeep, false, true);
+            long preservableMask =
+                clobbers.callsExternalCode
+                    ? X86RegisterBitmasks.ARGUMENT_REGISTERS & X86RegisterBitmasks.RETURN_REGISTERS
+                    : X86RegisterBitmasks.CALLER_SAVED;
+            return new X86CallingConventions.CalleeEffects(
+                usage.readMask,
+                clobbers.maxClobberMask(),
+                usage.unchangedMask & preservableMask,
+                false,
+                true);
           }
-          String symbol = pair.rebuilt.plt().knownStub(address);
+          String symbol = addressMap.rebuiltLibrary.plt().findCachedStubSymbol(address);
           // A name says nothing about a function that this file defines.
-          Long own = export(address);
-          Uses uses = own == null ? new Uses(0, 0) : uses(List.of(own), true);
-          return new X86CallingConventions.Callee(
-              X86RegisterBitmasks.ARGUMENTS | (uses.reads & X86RegisterBitmasks.POINTER_ARGUMENTS),
-              X86RegisterBitmasks.SCRATCH,
-              own == null ? 0 : keeps(own, uses),
+          Long exportAddress = findLocalDefinition(address);
+          RegisterUsage usage =
+              exportAddress == null
+                  ? new RegisterUsage(0, 0)
+                  : analyzeUsage(List.of(exportAddress), true);
+          return new X86CallingConventions.CalleeEffects(
+              X86RegisterBitmasks.ARGUMENT_REGISTERS
+                  | (usage.readMask & X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS),
+              X86RegisterBitmasks.CALLER_SAVED,
+              exportAddress == null ? 0 : computePreservedMask(exportAddress, usage),
               symbol == null
-                  || (uses.reads & RAX) != 0
-                  || !FIXED_ARGUMENTS.matcher(symbol).matches(),
-              symbol == null || own != null || !NO_RETURN.matcher(symbol).matches());
+                  || (usage.readMask & RAX_MASK) != 0
+                  || !NON_VARIADIC_IMPORTS.matcher(symbol).matches(),
+              symbol == null
+                  || exportAddress != null
+                  || !NO_RETURN_IMPORTS.matcher(symbol).matches());
         });
   }
 
   /// The file's own function that a stub leads to, unless another file has one of that name.
-  private @Nullable Long export(long stub) {
-    return pair.structure.isStub(stub) ? exports.get(pair.rebuilt.plt().symbol(stub)) : null;
+  private @Nullable Long findLocalDefinition(long stubAddress) {
+    return addressMap.rebuiltBlocks.isInPlt(stubAddress)
+        ? exportAddresses.get(addressMap.rebuiltLibrary.plt().resolveStub(stubAddress))
+        : null;
   }
 
   /// The function that holds an address. A stub of a symbol that this file defines may lead to
   /// another file's.
-  private @Nullable Block function(long address) {
-    var entry = pair.structure.functions.floorEntry(address);
+  private @Nullable Block findFunctionAt(long address) {
+    var entry = addressMap.rebuiltBlocks.functions.floorEntry(address);
     return entry != null && address < entry.getValue().end() ? entry.getValue() : null;
   }
 
   /// Where a return of this function can lead within the file.
-  private List<Long> returnsOf(Block function) {
-    List<Long> places = new ArrayList<>();
+  private List<Long> findReturnAddresses(Block function) {
+    List<Long> returnAddresses = new ArrayList<>();
     Set<Block> seen = new HashSet<>(Set.of(function));
-    for (Deque<Block> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      for (long entrance : entrances.getOrDefault(open.pop(), List.of())) {
-        Block from = function(-entrance);
-        if (entrance > 0) {
-          places.add(entrance);
-        } else if (from != null && seen.add(from)) {
-          open.push(from);
+    for (Deque<Block> worklist = new ArrayDeque<>(seen); !worklist.isEmpty(); ) {
+      for (long edge : incomingEdges.getOrDefault(worklist.pop(), List.of())) {
+        Block jumpingFunction = findFunctionAt(-edge);
+        if (edge > 0) {
+          returnAddresses.add(edge);
+        } else if (jumpingFunction != null && seen.add(jumpingFunction)) {
+          worklist.push(jumpingFunction);
         }
       }
     }
-    return places;
+    return returnAddresses;
   }
 
   /// The function that assembly runs on into.
-  private @Nullable Block follower(Block function) {
-    var next = pair.structure.functions.higherEntry(function.start());
-    return next != null && runningOn.contains(function) ? next.getValue() : null;
+  private @Nullable Block findFallThroughTarget(Block function) {
+    var nextEntry = addressMap.rebuiltBlocks.functions.higherEntry(function.start());
+    return nextEntry != null && fallThroughFunctions.contains(function)
+        ? nextEntry.getValue()
+        : null;
   }
 
   /// With `-fPIE`, GCC relies on what an export leaves alone, though a stub leads to it.
-  private long keeps(long own, Uses uses) {
-    Block function = function(own);
-    return function == null || knownChanges.computeIfAbsent(function, this::changes).callsOut
+  private long computePreservedMask(long exportAddress, RegisterUsage usage) {
+    Block function = findFunctionAt(exportAddress);
+    return function == null
+            || clobbersCache.computeIfAbsent(function, this::computeClobbers).callsExternalCode
         ? 0
-        : (uses.passes | uses.reads) & X86RegisterBitmasks.SCRATCH;
+        : (usage.unchangedMask | usage.readMask) & X86RegisterBitmasks.CALLER_SAVED;
   }
 
-  private Changes changes(Block function) {
-    long written = X86RegisterBitmasks.FLAGS; // every compiler takes them for changed
-    boolean jumpsAnywhere = false;
+  private Clobbers computeClobbers(Block function) {
+    long writeMask = X86RegisterBitmasks.FLAGS_MASK; // every compiler takes them for changed
+    boolean hasUnknownJumpTarget = false;
     Set<Block> seen = new HashSet<>(Set.of(function));
-    for (Deque<Block> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      Block block = open.pop();
+    for (Deque<Block> worklist = new ArrayDeque<>(seen); !worklist.isEmpty(); ) {
+      Block block = worklist.pop();
       // A compiler leads behind a function only where that never happens, and assembly means it.
-      jumpsAnywhere |= runningOn.contains(block);
+      hasUnknownJumpTarget |= fallThroughFunctions.contains(block);
       for (Instruction instruction :
-          RebuiltX86FunctionLayout.instructions(image, block.start(), block.size())) {
-        written |= registers(instruction, false);
-        jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
-        long to = instruction.getNearBranchTarget();
-        long callee = Objects.requireNonNullElse(export(to), to);
-        Block before = function(to - 1);
-        if (empty.contains(callee)
-            || (!instruction.isCallNear() && before != null && before.end() == to)) {
-          jumpsAnywhere = true;
+          RebuiltX86FunctionLayout.decodeInstructions(image, block.start(), block.size())) {
+        writeMask |= accessedRegisterMask(instruction, false);
+        hasUnknownJumpTarget |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
+        long branchTarget = instruction.getNearBranchTarget();
+        long calleeAddress =
+            Objects.requireNonNullElse(findLocalDefinition(branchTarget), branchTarget);
+        Block precedingFunction = findFunctionAt(branchTarget - 1);
+        if (emptyFunctionAddresses.contains(calleeAddress)
+            || (!instruction.isCallNear()
+                && precedingFunction != null
+                && precedingFunction.end() == branchTarget)) {
+          hasUnknownJumpTarget = true;
           continue;
         }
-        Block target = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64 ? function(callee) : block;
-        jumpsAnywhere |= export(to) != null;
+        Block target =
+            instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+                ? findFunctionAt(calleeAddress)
+                : block;
+        hasUnknownJumpTarget |= findLocalDefinition(branchTarget) != null;
         if (target == null || instruction.getFlowControl() == FlowControl.INDIRECT_CALL) {
-          return new Changes(written, true, jumpsAnywhere);
+          return new Clobbers(writeMask, true, hasUnknownJumpTarget);
         }
         if (seen.add(target)) {
-          open.push(target);
+          worklist.push(target);
         }
       }
     }
-    return new Changes(written & X86RegisterBitmasks.SCRATCH, false, jumpsAnywhere);
+    return new Clobbers(writeMask & X86RegisterBitmasks.CALLER_SAVED, false, hasUnknownJumpTarget);
   }
 
   /// Follows every path from some places.
@@ -241,123 +269,139 @@ final class X86RegisterUsageAnalyzer {
   /// @param asCallee true from the start of a function up to its return, with the arguments that it
   ///   hands on to other files. False from the place of a return on, also in callers, with only
   ///   what instructions name.
-  private Uses uses(List<Long> starts, boolean asCallee) {
-    long found = 0;
-    long passes = 0;
-    Map<Long, Long> seen = new HashMap<>();
-    Deque<long[]> open = new ArrayDeque<>();
-    starts.forEach(start ->
-        open.push(
+  private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean asCallee) {
+    long readMask = 0;
+    long unchangedMask = 0;
+    Map<Long, Long> visitedMasks = new HashMap<>();
+    Deque<long[]> worklist = new ArrayDeque<>();
+    startAddresses.forEach(start ->
+        worklist.push(
             new long[] {
-              start, asCallee ? -1 : X86RegisterBitmasks.SCRATCH & ~X86RegisterBitmasks.RESULTS
+              start,
+              asCallee
+                  ? -1
+                  : X86RegisterBitmasks.CALLER_SAVED & ~X86RegisterBitmasks.RETURN_REGISTERS
             }));
-    for (int steps = 0; !open.isEmpty(); steps++) {
-      long[] next = open.pop();
-      long at = next[0];
-      long unwritten =
-          next[1] & ~found & ~seen.getOrDefault(at, 0L) & (2 * X86RegisterBitmasks.FLAGS - 1);
-      Block block = function(at);
-      if (steps > MOST_STEPS) {
-        return new Uses(
-            X86RegisterBitmasks.SCRATCH | X86RegisterBitmasks.PRESERVED,
-            X86RegisterBitmasks.SCRATCH);
+    for (int steps = 0; !worklist.isEmpty(); steps++) {
+      long[] workItem = worklist.pop();
+      long address = workItem[0];
+      long unwrittenMask =
+          workItem[1]
+              & ~readMask
+              & ~visitedMasks.getOrDefault(address, 0L)
+              & (2 * X86RegisterBitmasks.FLAGS_MASK - 1);
+      Block block = findFunctionAt(address);
+      if (steps > MAX_STEPS) {
+        return new RegisterUsage(
+            X86RegisterBitmasks.CALLER_SAVED | X86RegisterBitmasks.CALLEE_SAVED,
+            X86RegisterBitmasks.CALLER_SAVED);
       }
-      if (unwritten == 0 || block == null) {
+      if (unwrittenMask == 0 || block == null) {
         continue;
       }
-      seen.merge(at, unwritten, (one, other) -> one | other);
+      visitedMasks.merge(address, unwrittenMask, (oldMask, newMask) -> oldMask | newMask);
       Instruction instruction =
-          RebuiltX86FunctionLayout.decoder(image, at, block.end() - at).decode();
-      found |= unwritten & registers(instruction, true);
-      long left = unwritten & ~replaced(instruction);
+          RebuiltX86FunctionLayout.createDecoder(image, address, block.end() - address).decode();
+      readMask |= unwrittenMask & accessedRegisterMask(instruction, true);
+      long stillUnwrittenMask = unwrittenMask & ~overwrittenRegisterMask(instruction);
       int flow = instruction.getFlowControl();
-      boolean direct = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64;
-      boolean leaves =
-          direct
-              ? function(instruction.getNearBranchTarget()) == null
+      boolean isDirect = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64;
+      boolean mayLeaveFile =
+          isDirect
+              ? findFunctionAt(instruction.getNearBranchTarget()) == null
               : flow == FlowControl.INDIRECT_CALL || flow == FlowControl.INDIRECT_BRANCH;
-      boolean calls = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
-      found |=
-          leaves && asCallee
-              ? left
-                  & (direct ? X86RegisterBitmasks.ARGUMENTS : X86RegisterBitmasks.POINTER_ARGUMENTS)
+      boolean isCall = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
+      readMask |=
+          mayLeaveFile && asCallee
+              ? stillUnwrittenMask
+                  & (isDirect
+                      ? X86RegisterBitmasks.ARGUMENT_REGISTERS
+                      : X86RegisterBitmasks.INDIRECT_CALL_ARGUMENTS)
               : 0;
-      passes |= flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH ? left : 0;
-      List<Long> ways = new ArrayList<>();
-      if (direct) {
-        ways.add(instruction.getNearBranchTarget());
-        Optional.ofNullable(export(instruction.getNearBranchTarget()))
+      unchangedMask |=
+          flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH
+              ? stillUnwrittenMask
+              : 0;
+      List<Long> successors = new ArrayList<>();
+      if (isDirect) {
+        successors.add(instruction.getNearBranchTarget());
+        Optional.ofNullable(findLocalDefinition(instruction.getNearBranchTarget()))
             .filter(_ -> asCallee)
-            .ifPresent(ways::add);
+            .ifPresent(successors::add);
       } else if (flow == FlowControl.INDIRECT_BRANCH) {
-        pair.tables(block).values().forEach(ways::addAll);
+        addressMap.jumpTablesOf(block).values().forEach(successors::addAll);
       } else if (flow == FlowControl.RETURN && !asCallee) {
-        ways.addAll(returnsOf(block));
+        successors.addAll(findReturnAddresses(block));
       }
       if (instruction.getNextIP() == block.end()) {
-        Optional.ofNullable(follower(block)).map(Block::start).ifPresent(ways::add);
+        Optional.ofNullable(findFallThroughTarget(block))
+            .map(Block::start)
+            .ifPresent(successors::add);
       }
-      ways.forEach(way -> open.push(new long[] {way, left}));
-      if (RebuiltX86FunctionLayout.End.of(instruction) != RebuiltX86FunctionLayout.End.STOPS) {
-        open.push(
+      successors.forEach(successor -> worklist.push(new long[] {successor, stillUnwrittenMask}));
+      if (RebuiltX86FunctionLayout.ControlFlow.of(instruction)
+          != RebuiltX86FunctionLayout.ControlFlow.STOPS) {
+        worklist.push(
             new long[] {
               instruction.getNextIP(),
-              leaves && calls && export(instruction.getNearBranchTarget()) == null
-                  ? left & X86RegisterBitmasks.PRESERVED
-                  : left
+              mayLeaveFile
+                      && isCall
+                      && findLocalDefinition(instruction.getNearBranchTarget()) == null
+                  ? stillUnwrittenMask & X86RegisterBitmasks.CALLEE_SAVED
+                  : stillUnwrittenMask
             });
       }
     }
-    return new Uses(found, passes);
+    return new RegisterUsage(readMask, unchangedMask);
   }
 
   /// To push a preserved register only saves it.
-  private long registers(Instruction instruction, boolean read) {
+  private long accessedRegisterMask(Instruction instruction, boolean wantReads) {
     if (Set.of(Mnemonic.SYSCALL, Mnemonic.SYSENTER, Mnemonic.INT)
         .contains(instruction.getMnemonic())) {
-      return read ? 0xffef : 0x803; // any general register but rsp; rax, rcx and r11
+      return wantReads ? 0xffef : 0x803; // any general register but rsp; rax, rcx and r11
     }
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0; // it keeps the lower halves, and older GCCs rely on that
     }
-    long set =
-        (read ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
+    long mask =
+        (wantReads ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
             ? 0
-            : X86RegisterBitmasks.FLAGS;
-    for (UsedRegister used : facts.getInfo(instruction).getUsedRegisters()) {
-      int access = used.getAccess();
+            : X86RegisterBitmasks.FLAGS_MASK;
+    for (UsedRegister usedRegister : infoFactory.getInfo(instruction).getUsedRegisters()) {
+      int access = usedRegister.getAccess();
       boolean onlyReads = access == OpAccess.READ || access == OpAccess.COND_READ;
-      if ((read ? access != OpAccess.WRITE : !onlyReads)
-          && X86RegisterBitmasks.number(used.getRegister()) >= 0) {
-        set |= 1L << X86RegisterBitmasks.number(used.getRegister());
+      if ((wantReads ? access != OpAccess.WRITE : !onlyReads)
+          && X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister()) >= 0) {
+        mask |= 1L << X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister());
       }
     }
-    return read
+    return wantReads
             && instruction.getMnemonic() == Mnemonic.PUSH
             && instruction.getOp0Kind() == OpKind.REGISTER
-        ? set & ~X86RegisterBitmasks.PRESERVED
-        : set;
+        ? mask & ~X86RegisterBitmasks.CALLEE_SAVED
+        : mask;
   }
 
   /// The registers of whose old value nothing is left. Compilers write a byte without caring for
   /// the rest, but assembly may care.
-  private long replaced(Instruction instruction) {
+  private long overwrittenRegisterMask(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0;
     }
-    long set =
+    long mask =
         (instruction.getRflagsModified() & 63) == 63
                 && !instruction.isStringInstruction()
                 && instruction.getOp1Register() != Register.CL
-            ? X86RegisterBitmasks.FLAGS
+            ? X86RegisterBitmasks.FLAGS_MASK
             : 0;
-    for (UsedRegister used : facts.getInfo(instruction).getUsedRegisters()) {
-      if (used.getAccess() == OpAccess.WRITE
-          && Register.getSize(used.getRegister()) >= 4
-          && X86RegisterBitmasks.number(used.getRegister()) >= 0) {
-        set |= 1L << X86RegisterBitmasks.number(used.getRegister());
+    for (UsedRegister usedRegister : infoFactory.getInfo(instruction).getUsedRegisters()) {
+      if (usedRegister.getAccess() == OpAccess.WRITE
+          && Register.getSize(usedRegister.getRegister()) >= 4
+          && X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister()) >= 0) {
+        mask |= 1L << X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister());
       }
     }
-    return set;
+    return mask;
   }
 }

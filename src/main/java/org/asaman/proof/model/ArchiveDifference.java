@@ -33,7 +33,7 @@ public record ArchiveDifference(
   }
 
   /// What identifies the place, without what is there.
-  public String key() {
+  public String locationKey() {
     return kind + " " + member + " " + place;
   }
 }

@@ -9,7 +9,7 @@ public record CheckNotRunResult(
     List<String> remarks,
     List<VerificationFinding> findings)
     implements WheelToSdistStageResult, SdistToCommitStageResult {
-  public CheckNotRunResult(String why) {
-    this(why, List.of(), List.of(), List.of());
+  public CheckNotRunResult(String reason) {
+    this(reason, List.of(), List.of(), List.of());
   }
 }

@@ -35,8 +35,8 @@ public record DependencyToVerify(
 
   /// Empty unless the line pins one version from an index.
   public static Optional<DependencyToVerify> of(RequirementLine line) {
-    return line.target() instanceof RequirementTarget.Named(Requirement named)
-        ? pinned(named)
+    return line.target() instanceof RequirementTarget.Named(Requirement requirement)
+        ? findPinnedRelease(requirement)
             .map(release ->
                 new DependencyToVerify(
                     release, line.hashes(), line.files(), Optional.of(line.origin()), line.index()))
@@ -44,7 +44,7 @@ public record DependencyToVerify(
   }
 
   /// The one release of an index that a requirement names.
-  public static Optional<Release> pinned(Requirement requirement) {
+  public static Optional<Release> findPinnedRelease(Requirement requirement) {
     return requirement
         .specifier()
         .pinnedVersion()
@@ -53,7 +53,7 @@ public record DependencyToVerify(
   }
 
   /// Equal for two dependencies that permit the same files.
-  public List<?> permitted() {
+  public List<?> allowedFilesKey() {
     return List.of(release, Set.copyOf(hashes), files, index);
   }
 }

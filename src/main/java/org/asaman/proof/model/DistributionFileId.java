@@ -23,7 +23,7 @@ public record DistributionFileId(String name, String version, String filename, S
   }
 
   /// Something that is no release, such as a folder.
-  public static DistributionFileId named(String name) {
+  public static DistributionFileId ofName(String name) {
     return new DistributionFileId(name, "", "", "");
   }
 
@@ -31,11 +31,11 @@ public record DistributionFileId(String name, String version, String filename, S
     return ExceptionTranslator.tryParse(() -> Release.parse(name + "==" + version));
   }
 
-  public Optional<WheelName> wheel() {
+  public Optional<WheelName> wheelName() {
     return WheelName.tryParse(filename);
   }
 
-  public boolean isForOnePlatform() {
+  public boolean isPlatformSpecificWheel() {
     return filename.endsWith(".whl") && !filename.endsWith("-none-any.whl");
   }
 
@@ -44,12 +44,12 @@ public record DistributionFileId(String name, String version, String filename, S
   }
 
   /// Such as `six 1.16.0`.
-  public String subject() {
+  public String displayName() {
     return (name + " " + version).strip();
   }
 
   /// The normalised name of its package.
-  public String project() {
+  public String normalizedName() {
     return ProjectName.normalize(name);
   }
 }

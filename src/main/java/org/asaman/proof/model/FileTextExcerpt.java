@@ -6,6 +6,6 @@ import java.util.List;
 ///
 /// @param truncated whether the file has more than these lines
 public record FileTextExcerpt(List<String> lines, boolean truncated) {
-  public static final int FILE_KIB = 64;
-  public static final int WHEEL_KIB = 256;
+  public static final int MAX_KIB_PER_FILE = 64;
+  public static final int MAX_KIB_PER_WHEEL = 256;
 }

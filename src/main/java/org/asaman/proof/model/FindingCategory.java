@@ -39,12 +39,12 @@ public enum FindingCategory {
   ARCHIVE;
 
   /// Whether it may change what an installed package does, beyond what its sdist says.
-  public boolean isGrave() {
+  public boolean isSevere() {
     return compareTo(MORE_FILES) < 0;
   }
 
   /// What is said of a wheel that has no graver difference.
-  public WheelMatchLevel result() {
+  public WheelMatchLevel matchLevel() {
     return switch (this) {
       case INERT, COMPRESSED, METADATA, RECORD, ARCHIVE -> WheelMatchLevel.REPACKED;
       case EQUIVALENT -> WheelMatchLevel.EQUIVALENT;

@@ -12,16 +12,16 @@ public sealed interface FindingHeadlineDetail {
   record SourceFile(String text) implements FindingHeadlineDetail {}
 
   /// A requirement, an entry point or a setting that the two sides declare differently.
-  record Declaration(String text) implements FindingHeadlineDetail {}
+  record ChangedDeclaration(String text) implements FindingHeadlineDetail {}
 
   /// What machine code or an update can newly do.
-  record Ability(String text) implements FindingHeadlineDetail {}
+  record NewCapability(String text) implements FindingHeadlineDetail {}
 
   /// The name of the builder who got another file.
-  record Builder(String text) implements FindingHeadlineDetail {}
+  record BuilderName(String text) implements FindingHeadlineDetail {}
 
   /// The name of the file rule that explains the difference, such as `version-file`.
-  record ExplainedBy(String text) implements FindingHeadlineDetail {}
+  record ExplainingRule(String text) implements FindingHeadlineDetail {}
 
   /// Why a file could not be checked, or what a stored report says without naming a rule.
   record Remark(String text) implements FindingHeadlineDetail {}

@@ -12,16 +12,17 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 /// Chooses the few lines of a finding that a person should read first.
 public final class FindingPreviewLineSelector {
   /// How many the JSON has, for the page.
-  public static final int STORED = 6;
+  public static final int MAX_LINES_IN_JSON = 6;
 
-  private static final int WIDTH = 200;
-  private static final Pattern DOCSTRING = Pattern.compile("(?s)\\s*[ru]?(\"{3}|'{3})(.*)");
-  private static final Pattern C_LIKE =
+  private static final int MAX_LINE_CHARS = 200;
+  private static final Pattern DOCSTRING_START_PATTERN =
+      Pattern.compile("(?s)\\s*[ru]?(\"{3}|'{3})(.*)");
+  private static final Pattern C_STYLE_SOURCE_PATTERN =
       Pattern.compile("(?is).*\\.([cm]?js|[jt]sx?|s?css|[ch](pp|xx)?|cc|rs|java|go)");
 
-  private static final Pattern IMPORT =
+  private static final Pattern IMPORT_LINE_PATTERN =
       Pattern.compile("\\s*(from [\\w.]+ )?import [\\w., (*]+|\\s*(\\w+,|[)\\]}],?)\\s*");
-  private static final Pattern RISKY =
+  private static final Pattern RISKY_CALL_PATTERN =
       Pattern.compile(
           "\\b((exec\\w*|eval|__import__|system|[pP]open|urlopen|b64decode|CDLL)\\(|(subprocess|socket|marshal|requests)\\.\\w)");
 
@@ -33,89 +34,99 @@ public final class FindingPreviewLineSelector {
   public record Line(boolean published, String text) {}
 
   /// A diff of a changed file, or the code of an added one.
-  public static List<Line> of(VerificationFinding finding, int count) {
+  public static List<Line> selectLines(VerificationFinding finding, int maxLines) {
     if (finding.isNote()) {
-      return of(finding.counted(), count);
+      return selectLines(finding.escalateNote(), maxLines);
     }
-    List<String> dropped = side(finding, "+");
-    List<String> added = codeFirst(published(finding));
-    int fromSource = Math.min(dropped.size(), Math.max(count / 2, count - added.size()));
+    List<String> removedLines = findDiffLinesWithPrefix(finding, "+");
+    List<String> addedLines = preferCodeLines(findPublishedOnlyLines(finding));
+    int sourceLineCount =
+        Math.min(removedLines.size(), Math.max(maxLines / 2, maxLines - addedLines.size()));
     return Stream.concat(
-            codeFirst(dropped).stream().limit(fromSource).map(line -> line(false, line)),
-            chosen(
-                    added,
-                    count - fromSource,
-                    !finding.expected() && finding.role() != FileExecutionRisk.STARTUP)
-                .map(line -> line(true, line)))
+            preferCodeLines(removedLines).stream()
+                .limit(sourceLineCount)
+                .map(line -> toPreviewLine(false, line)),
+            selectRiskiestLines(
+                    addedLines,
+                    maxLines - sourceLineCount,
+                    !finding.existsInReference()
+                        && finding.executionRisk() != FileExecutionRisk.STARTUP)
+                .map(line -> toPreviewLine(true, line)))
         .toList();
   }
 
   /// Prefers lines that run or fetch something. They keep their order.
-  private static Stream<String> chosen(List<String> lines, int count, boolean importsLast) {
+  private static Stream<String> selectRiskiestLines(
+      List<String> lines, int maxLines, boolean rankImportsLast) {
     int[] ranks =
         lines.stream()
-            .map(line -> line(true, line).text())
+            .map(line -> toPreviewLine(true, line).text())
             .mapToInt(line ->
-                RISKY.matcher(line).find()
+                RISKY_CALL_PATTERN.matcher(line).find()
                     ? 0
-                    : importsLast && IMPORT.matcher(line).matches() ? 2 : 1)
+                    : rankImportsLast && IMPORT_LINE_PATTERN.matcher(line).matches() ? 2 : 1)
             .toArray();
     return IntStream.range(0, ranks.length)
         .boxed()
         .sorted(Comparator.comparingInt(i -> ranks[i]))
-        .limit(count)
+        .limit(maxLines)
         .sorted()
         .map(lines::get);
   }
 
   /// Padding must not push code out of sight.
-  private static Line line(boolean published, String text) {
+  private static Line toPreviewLine(boolean published, String text) {
     return new Line(
         published,
         DisplayTextSanitizer.truncate(
-            text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
+            text.replace("\t", "    ").replaceAll(" {25,}", " ... "), MAX_LINE_CHARS));
   }
 
-  private static List<String> codeFirst(List<String> lines) {
-    List<String> code =
+  private static List<String> preferCodeLines(List<String> lines) {
+    List<String> codeLines =
         lines.stream().filter(line -> !line.isBlank() && !line.strip().startsWith("#")).toList();
-    return code.isEmpty() ? lines.stream().filter(line -> !line.isBlank()).toList() : code;
+    return codeLines.isEmpty()
+        ? lines.stream().filter(line -> !line.isBlank()).toList()
+        : codeLines;
   }
 
-  private static List<String> published(VerificationFinding finding) {
-    Optional<String> fact =
+  private static List<String> findPublishedOnlyLines(VerificationFinding finding) {
+    Optional<String> addedLine =
         finding
-            .fact()
-            .filter(one ->
-                one instanceof FindingHeadlineDetail.AddedLine
-                    && finding.rule() != FindingType.NOT_IN_COMMIT)
+            .headlineDetail()
+            .filter(detail ->
+                detail instanceof FindingHeadlineDetail.AddedLine
+                    && finding.type() != FindingType.NOT_IN_COMMIT)
             .map(FindingHeadlineDetail::text);
-    boolean unknownForm =
-        finding.rule() == FindingType.INSTALLED_LAUNCHER
-            || finding.rule() == FindingType.INSTALLED_OWN_FILE;
-    if (finding.rule() == FindingType.INSTALLED_CHANGED || (unknownForm && fact.isPresent())) {
-      return fact.stream().toList();
+    boolean isUnrecognizedInstalledFile =
+        finding.type() == FindingType.INSTALLED_LAUNCHER
+            || finding.type() == FindingType.INSTALLED_OWN_FILE;
+    if (finding.type() == FindingType.INSTALLED_CHANGED
+        || (isUnrecognizedInstalledFile && addedLine.isPresent())) {
+      return addedLine.stream().toList();
     }
-    if (finding.concern() != FindingCategory.NOT_IN_SDIST
-        && !(finding.rule() == FindingType.NOT_BUILT_FROM_COMMIT && !finding.expected())
-        && finding.rule() != FindingType.INSTALLED_STRAY
-        && !unknownForm) {
-      return side(finding, "-");
+    if (finding.category() != FindingCategory.NOT_IN_SDIST
+        && !(finding.type() == FindingType.NOT_BUILT_FROM_COMMIT && !finding.existsInReference())
+        && finding.type() != FindingType.INSTALLED_STRAY
+        && !isUnrecognizedInstalledFile) {
+      return findDiffLinesWithPrefix(finding, "-");
     }
-    List<String> text =
-        afterHeader(
-            finding.member(), finding.excerpt().map(FileTextExcerpt::lines).orElse(List.of()));
+    List<String> bodyLines =
+        skipFileHeader(
+            finding.path(), finding.excerpt().map(FileTextExcerpt::lines).orElse(List.of()));
 
     return Stream.concat(
-            fact.stream(), text.stream().filter(line -> !fact.equals(Optional.of(line.strip()))))
+            addedLine.stream(),
+            bodyLines.stream().filter(line -> !addedLine.equals(Optional.of(line.strip()))))
         .toList();
   }
 
-  private static List<String> side(VerificationFinding finding, String sign) {
-    return switch (finding.concern()) {
+  private static List<String> findDiffLinesWithPrefix(
+      VerificationFinding finding, String diffPrefix) {
+    return switch (finding.category()) {
       case OTHER_CODE, ENTRY_POINTS, REQUIREMENTS, LESS ->
-          changes(finding)
-              .filter(line -> line.startsWith(sign))
+          findChangedLines(finding)
+              .filter(line -> line.startsWith(diffPrefix))
               .map(line -> line.substring(1).strip())
               .toList();
       default -> List.of();
@@ -123,41 +134,43 @@ public final class FindingPreviewLineSelector {
   }
 
   /// The lines that only one side has: `-` for the published file, `+` for the other.
-  public static Stream<String> changes(VerificationFinding finding) {
-    return VerificationFinding.lines(
+  public static Stream<String> findChangedLines(VerificationFinding finding) {
+    return VerificationFinding.toDiffLines(
             finding.differences().stream()
-                .filter(one -> one.kind() == ArchiveDifference.Kind.TEXT || !one.lines().isEmpty())
+                .filter(difference ->
+                    difference.kind() == ArchiveDifference.Kind.TEXT
+                        || !difference.lines().isEmpty())
                 .toList())
         .stream()
         .filter(line -> !line.substring(1).isBlank());
   }
 
   /// Skips the comments and the docstring at the start. A line with anything else on it stays.
-  private static List<String> afterHeader(String path, List<String> lines) {
-    boolean python = path.endsWith(".py") || path.endsWith(".pyi");
-    boolean slashes = C_LIKE.matcher(path).matches();
-    String closer = "";
+  private static List<String> skipFileHeader(String path, List<String> lines) {
+    boolean isPython = path.endsWith(".py") || path.endsWith(".pyi");
+    boolean usesCStyleComments = C_STYLE_SOURCE_PATTERN.matcher(path).matches();
+    String closingDelimiter = "";
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
-      Matcher docstring = DOCSTRING.matcher(line);
-      if (closer.isEmpty()) {
-        if (python && docstring.matches()) {
-          closer = docstring.group(1);
-          line = docstring.group(2);
-        } else if (slashes && line.startsWith("/*")) {
-          closer = "*/";
+      Matcher docstringMatcher = DOCSTRING_START_PATTERN.matcher(line);
+      if (closingDelimiter.isEmpty()) {
+        if (isPython && docstringMatcher.matches()) {
+          closingDelimiter = docstringMatcher.group(1);
+          line = docstringMatcher.group(2);
+        } else if (usesCStyleComments && line.startsWith("/*")) {
+          closingDelimiter = "*/";
           line = line.substring(2);
         } else if (!line.isEmpty()
-            && !line.startsWith(slashes ? "//" : "#")
+            && !line.startsWith(usesCStyleComments ? "//" : "#")
             && !line.matches("from __future__ import [\\w, ]+")) {
           return lines.subList(i, lines.size());
         }
       }
-      int end = closer.isEmpty() ? -1 : line.indexOf(closer);
-      if (end >= 0 && end + closer.length() < line.length()) {
+      int delimiterIndex = closingDelimiter.isEmpty() ? -1 : line.indexOf(closingDelimiter);
+      if (delimiterIndex >= 0 && delimiterIndex + closingDelimiter.length() < line.length()) {
         return lines.subList(i, lines.size());
       }
-      closer = end >= 0 ? "" : closer;
+      closingDelimiter = delimiterIndex >= 0 ? "" : closingDelimiter;
     }
     return lines;
   }

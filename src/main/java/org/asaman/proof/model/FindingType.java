@@ -68,20 +68,20 @@ public enum FindingType {
 
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int VERSION = 12;
+  public static final int RULES_VERSION = 12;
 
-  private final FindingCategory concern;
+  private final FindingCategory category;
 
-  FindingType(FindingCategory concern) {
-    this.concern = concern;
+  FindingType(FindingCategory category) {
+    this.category = category;
   }
 
-  public FindingCategory concern() {
-    return concern;
+  public FindingCategory category() {
+    return category;
   }
 
   /// Whether it is about an archive's entries, and about no file's content.
-  public boolean isAboutEntries() {
+  public boolean isAboutArchiveStructure() {
     return this == EXECUTABLE_BIT || this == EMPTY_FOLDER || this == SHARED_DESTINATION;
   }
 

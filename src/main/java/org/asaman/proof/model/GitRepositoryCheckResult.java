@@ -11,19 +11,19 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// What a comparison of a release with its repository found.
 ///
 /// @param source empty if no repository is known
-/// @param obstacles what is wrong with the repository or the commit, or kept the check from running
+/// @param problems what is wrong with the repository or the commit, or kept the check from running
 /// @param findings the files that the commit does not explain, or that could not be checked
 /// @param remarks what is worth knowing and fails nothing
-/// @param compared the source distribution, or the wheel if there is none
+/// @param comparedFile the source distribution, or the wheel if there is none
 public record GitRepositoryCheckResult(
-    Optional<Source> source,
-    List<Obstacle> obstacles,
+    Optional<SourceRevision> source,
+    List<RepositoryProblem> problems,
     List<VerificationFinding> findings,
     List<String> remarks,
-    Optional<Compared> compared)
+    Optional<ComparedFile> comparedFile)
     implements SdistToCommitStageResult {
   /// A file of the release.
-  public record Compared(String filename, String sha256) {}
+  public record ComparedFile(String filename, String sha256) {}
 
   /// The outcome, the best first.
   public enum Status {
@@ -38,7 +38,7 @@ public record GitRepositoryCheckResult(
   }
 
   /// Who names the repository.
-  public enum ClaimedBy {
+  public enum RepositoryUrlSource {
     SETTINGS,
     ATTESTATION,
     METADATA,
@@ -52,41 +52,41 @@ public record GitRepositoryCheckResult(
 
   /// Where the release comes from, as far as that was found.
   ///
-  /// @param repository its address, without a login
-  /// @param folder of the project in the repository; empty for the top
-  public record Source(
-      String repository,
-      ClaimedBy claimedBy,
+  /// @param repositoryUrl its address, without a login
+  /// @param subdirectory of the project in the repository; empty for the top
+  public record SourceRevision(
+      String repositoryUrl,
+      RepositoryUrlSource urlSource,
       Optional<String> commit,
       Optional<String> tag,
       Optional<String> branch,
-      String folder) {
+      String subdirectory) {
     /// Such as `URL at COMMIT (tag v1, branch main), from the metadata`.
-    public String sentence() {
-      String place =
+    public String describe() {
+      String details =
           Stream.of(
                   tag.map("tag "::concat),
                   branch.map("branch "::concat),
-                  Optional.of(folder).filter(name -> !name.isEmpty()).map("folder "::concat))
+                  Optional.of(subdirectory).filter(name -> !name.isEmpty()).map("folder "::concat))
               .flatMap(Optional::stream)
               .collect(Collectors.joining(", "));
-      return repository
+      return repositoryUrl
           + commit.map(" at "::concat).orElse("")
-          + (place.isEmpty() ? "" : " (" + place + ")")
+          + (details.isEmpty() ? "" : " (" + details + ")")
           + ", named by the "
-          + claimedBy.toString().replace('-', ' ')
-          + (claimedBy == ClaimedBy.ATTESTATION ? " that the index vouches for" : "");
+          + urlSource.toString().replace('-', ' ')
+          + (urlSource == RepositoryUrlSource.ATTESTATION ? " that the index vouches for" : "");
     }
 
-    public static Source of(String repository, ClaimedBy claimedBy) {
-      return new Source(
-          repository, claimedBy, Optional.empty(), Optional.empty(), Optional.empty(), "");
+    public static SourceRevision of(String repositoryUrl, RepositoryUrlSource urlSource) {
+      return new SourceRevision(
+          repositoryUrl, urlSource, Optional.empty(), Optional.empty(), Optional.empty(), "");
     }
   }
 
   /// Why a release is not verified, apart from its files. Reports name it by an id that never
   /// changes.
-  public enum Reason {
+  public enum ProblemReason {
     OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
     NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
@@ -103,11 +103,11 @@ public record GitRepositoryCheckResult(
     UNREADABLE(Status.UNKNOWN, "could not read the release");
 
     private final Status status;
-    private final String words;
+    private final String description;
 
-    Reason(Status status, String words) {
+    ProblemReason(Status status, String description) {
       this.status = status;
-      this.words = words;
+      this.description = description;
     }
 
     @Override
@@ -117,90 +117,97 @@ public record GitRepositoryCheckResult(
   }
 
   /// A reason with its detail, such as an address or git's message. The detail may be empty.
-  public record Obstacle(Reason reason, String detail) {
-    public String sentence() {
-      return reason.words + (detail.isEmpty() ? "" : ": " + detail);
+  public record RepositoryProblem(ProblemReason reason, String detail) {
+    public String describe() {
+      return reason.description + (detail.isEmpty() ? "" : ": " + detail);
     }
   }
 
   /// The outcome of a check that stopped before it chose a repository.
-  public static GitRepositoryCheckResult stopped(Reason reason, String detail) {
+  public static GitRepositoryCheckResult ofEarlyFailure(ProblemReason reason, String detail) {
     return new GitRepositoryCheckResult(
         Optional.empty(),
-        List.of(new Obstacle(reason, detail)),
+        List.of(new RepositoryProblem(reason, detail)),
         List.of(),
         List.of(),
         Optional.empty());
   }
 
   public Status status() {
-    if (!differing().isEmpty()
-        || obstacles.stream().anyMatch(one -> one.reason().status == Status.DIFFERS)) {
+    if (!mismatchFindings().isEmpty()
+        || problems.stream().anyMatch(problem -> problem.reason().status == Status.DIFFERS)) {
       return Status.DIFFERS;
     }
-    return obstacles.isEmpty()
-            && unchecked().isEmpty()
-            && source.flatMap(Source::commit).isPresent()
+    return problems.isEmpty()
+            && uncheckedFileFindings().isEmpty()
+            && source.flatMap(SourceRevision::commit).isPresent()
         ? Status.VERIFIED
         : Status.UNKNOWN;
   }
 
   /// Whether a host did not answer. Such an outcome is never remembered.
-  public boolean isTemporary() {
-    return obstacles.stream()
-        .anyMatch(one -> one.reason() == Reason.UNREACHABLE || one.reason() == Reason.SUBMODULE);
+  public boolean isTransientFailure() {
+    return problems.stream()
+        .anyMatch(problem ->
+            problem.reason() == ProblemReason.UNREACHABLE
+                || problem.reason() == ProblemReason.SUBMODULE);
   }
 
-  public GitRepositoryCheckResult about(Compared file) {
-    return new GitRepositoryCheckResult(source, obstacles, findings, remarks, Optional.of(file));
+  public GitRepositoryCheckResult withComparedFile(ComparedFile file) {
+    return new GitRepositoryCheckResult(source, problems, findings, remarks, Optional.of(file));
   }
 
-  public GitRepositoryCheckResult with(List<VerificationFinding> others) {
-    return new GitRepositoryCheckResult(source, obstacles, others, remarks, compared);
+  public GitRepositoryCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new GitRepositoryCheckResult(source, problems, newFindings, remarks, comparedFile);
   }
 
-  public GitRepositoryCheckResult remarking(String remark) {
+  public GitRepositoryCheckResult withAddedRemark(String remark) {
     return new GitRepositoryCheckResult(
         source,
-        obstacles,
+        problems,
         findings,
         Stream.concat(remarks.stream(), Stream.of(remark)).toList(),
-        compared);
+        comparedFile);
   }
 
-  public GitRepositoryCheckResult plus(List<VerificationFinding> more) {
-    return with(
-        Stream.concat(findings.stream(), more.stream())
+  public GitRepositoryCheckResult withAddedFindings(List<VerificationFinding> additionalFindings) {
+    return withFindings(
+        Stream.concat(findings.stream(), additionalFindings.stream())
             .sorted(VerificationFinding.WORST_FIRST)
             .toList());
   }
 
-  public GitRepositoryCheckResult without(
-      Predicate<VerificationFinding> accepted, Predicate<Obstacle> settled) {
+  public GitRepositoryCheckResult withoutAccepted(
+      Predicate<VerificationFinding> isFindingAccepted,
+      Predicate<RepositoryProblem> isProblemAccepted) {
     return new GitRepositoryCheckResult(
         source,
-        obstacles.stream().filter(settled.negate()).toList(),
-        findings.stream().filter(accepted.negate()).toList(),
+        problems.stream().filter(isProblemAccepted.negate()).toList(),
+        findings.stream().filter(isFindingAccepted.negate()).toList(),
         remarks,
-        compared);
+        comparedFile);
   }
 
   /// The compared file; its parts are empty if there is none.
-  public Compared file() {
-    return compared.orElse(new Compared("", ""));
+  public ComparedFile comparedFileOrEmpty() {
+    return comparedFile.orElse(new ComparedFile("", ""));
   }
 
-  public List<VerificationFinding> differing() {
-    return withoutNotes().stream().filter(one -> one.rule() != FindingType.NOT_CHECKED).toList();
+  public List<VerificationFinding> mismatchFindings() {
+    return findingsWithoutNotes().stream()
+        .filter(finding -> finding.type() != FindingType.NOT_CHECKED)
+        .toList();
   }
 
-  public List<VerificationFinding> unchecked() {
-    return withoutNotes().stream().filter(one -> one.rule() == FindingType.NOT_CHECKED).toList();
+  public List<VerificationFinding> uncheckedFileFindings() {
+    return findingsWithoutNotes().stream()
+        .filter(finding -> finding.type() == FindingType.NOT_CHECKED)
+        .toList();
   }
 
   /// Every file that keeps the release from being verified, the worst first.
-  public List<VerificationFinding> files() {
-    return Stream.concat(differing().stream(), unchecked().stream()).toList();
+  public List<VerificationFinding> blockingFindings() {
+    return Stream.concat(mismatchFindings().stream(), uncheckedFileFindings().stream()).toList();
   }
 
   public boolean isVerified() {
@@ -208,22 +215,23 @@ public record GitRepositoryCheckResult(
   }
 
   @Override
-  public VerificationResultLabel word() {
+  public VerificationResultLabel label() {
     return VerificationResultLabel.valueOf("REPOSITORY_" + status().name());
   }
 
   @Override
   public String summary() {
-    List<VerificationFinding> files = files();
+    List<VerificationFinding> blockingFindings = blockingFindings();
     return Stream.concat(
-            obstacles.stream().map(Obstacle::sentence),
-            files.stream()
+            problems.stream().map(RepositoryProblem::describe),
+            blockingFindings.stream()
                 .limit(1)
-                .map(file ->
-                    file.member()
+                .map(finding ->
+                    finding.path()
                         + " "
-                        + ResultAndFindingFormatter.what(file)
-                        + ResultAndFindingFormatter.andMore(files.size() - 1)))
+                        + ResultAndFindingFormatter.describeFinding(finding)
+                        + ResultAndFindingFormatter.formatMoreFilesSuffix(
+                            blockingFindings.size() - 1)))
         .collect(Collectors.joining("; "));
   }
 }

@@ -12,10 +12,10 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 public record LoosenedVerificationSetting(
     Kind kind, String file, String subject, String before, String after) {
   /// What changed.
-  public record Kind(@JsonValue String id, String words) {
-    public static final Kind EXCEPTION = new Kind("exception", "new exception");
-    public static final Kind ACCEPTED = new Kind("accepted", "newly accepted for");
-    public static final Kind REQUIRE = new Kind("require", "weaker require");
+  public record Kind(@JsonValue String id, String description) {
+    public static final Kind ALLOW_ENTRY = new Kind("exception", "new exception");
+    public static final Kind ACCEPTED_FINDING = new Kind("accepted", "newly accepted for");
+    public static final Kind REQUIRED_LEVEL = new Kind("require", "weaker require");
     public static final Kind REPOSITORY = new Kind("repository", "other repository for");
     public static final Kind REPOSITORY_HOST = new Kind("repository-host", "new code host");
     public static final Kind QUORUM = new Kind("quorum", "lower quorum");
@@ -27,17 +27,17 @@ public record LoosenedVerificationSetting(
     public static final Kind BUILDER_PERIOD = new Kind("builder-period", "longer trust in builder");
     public static final Kind BUILDER_PROJECTS =
         new Kind("builder-projects", "more projects for builder");
-    public static final Kind BUILD = new Kind("build", "new build setting for");
+    public static final Kind BUILD_SETTING = new Kind("build", "new build setting for");
     public static final Kind OPTION = new Kind("option", "new option");
     public static final Kind INDEX = new Kind("index", "other indexes");
 
-    public static Kind turnedOff(BooleanVerificationSetting option) {
+    public static Kind ofDisabledOption(BooleanVerificationSetting option) {
       return new Kind(option + (option.selectsPackages() ? "" : "-off"), option + " turned off");
     }
   }
 
-  public String sentence() {
-    return (kind.words + " " + subject).strip()
+  public String describe() {
+    return (kind.description + " " + subject).strip()
         + (after.isEmpty() ? "" : ": " + after)
         + (before.isEmpty() ? "" : " (was " + before + ")");
   }

@@ -26,39 +26,41 @@ public record MachineCodeEquivalenceReport(
     int functions,
     int additional,
     List<String> libraries) {
-  public static final String ONLY_X86_64 = "only machine code for x86-64 Linux can be proven";
-  public static final String FUNCTION = "function ";
+  public static final String ONLY_X86_64_MESSAGE =
+      "only machine code for x86-64 Linux can be proven";
+  public static final String FUNCTION_LOCATION_PREFIX = "function ";
 
   /// One report for several files, with the first cause.
-  public static MachineCodeEquivalenceReport sum(List<MachineCodeEquivalenceReport> reports) {
-    MachineCodeEquivalenceReport first =
+  public static MachineCodeEquivalenceReport merge(List<MachineCodeEquivalenceReport> reports) {
+    MachineCodeEquivalenceReport primaryReport =
         reports.stream()
-            .filter(one -> one.cause.isPresent())
+            .filter(report -> report.cause.isPresent())
             .findFirst()
             .orElse(reports.getFirst());
     return new MachineCodeEquivalenceReport(
-        first.cause,
-        first.where,
-        first.side,
+        primaryReport.cause,
+        primaryReport.where,
+        primaryReport.side,
         reports.stream().mapToInt(MachineCodeEquivalenceReport::equal).sum(),
         reports.stream().mapToInt(MachineCodeEquivalenceReport::rewritten).sum(),
         reports.stream().mapToInt(MachineCodeEquivalenceReport::functions).sum(),
         reports.stream().mapToInt(MachineCodeEquivalenceReport::additional).sum(),
-        reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
+        reports.stream().flatMap(report -> report.libraries.stream()).distinct().toList());
   }
 
-  public static boolean isListing(ArchiveDifference difference) {
+  public static boolean isFunctionDisassembly(ArchiveDifference difference) {
     return difference.kind() == ArchiveDifference.Kind.ELF
-        && difference.place().startsWith(FUNCTION);
+        && difference.place().startsWith(FUNCTION_LOCATION_PREFIX);
   }
 
-  public String sentence() {
-    return sentence("the published file", "the rebuilt file");
+  public String describe() {
+    return describe("the published file", "the rebuilt file");
   }
 
-  public String sentence(String published, String rebuilt) {
-    String file =
-        side.map(one -> one == PublishedOrRebuilt.PUBLISHED ? published : rebuilt)
+  public String describe(String publishedLabel, String rebuiltLabel) {
+    String fileLabel =
+        side.map(failedSide ->
+                failedSide == PublishedOrRebuilt.PUBLISHED ? publishedLabel : rebuiltLabel)
             .orElse("one of the files");
     List<String> parts = new ArrayList<>();
     if (functions > 0) {
@@ -74,24 +76,28 @@ public record MachineCodeEquivalenceReport(
     if (!libraries.isEmpty()) {
       parts.add("not counted or checked: " + String.join(" and ", libraries));
     } else if (additional > 0) {
-      parts.add(additional + " more in " + published);
+      parts.add(additional + " more in " + publishedLabel);
     }
     cause
-        .filter(one -> one != ElfEquivalenceResult.Cause.FUNCTIONS || equal == functions)
-        .ifPresent(one ->
-            parts.add(words(one, file, rebuilt) + (where.isEmpty() ? "" : " (" + where + ")")));
+        .filter(failureCause ->
+            failureCause != ElfEquivalenceResult.Cause.FUNCTIONS || equal == functions)
+        .ifPresent(failureCause ->
+            parts.add(
+                describeCause(failureCause, fileLabel, rebuiltLabel)
+                    + (where.isEmpty() ? "" : " (" + where + ")")));
     return String.join("; ", parts);
   }
 
-  private static String words(ElfEquivalenceResult.Cause cause, String file, String rebuilt) {
+  private static String describeCause(
+      ElfEquivalenceResult.Cause cause, String fileLabel, String rebuiltLabel) {
     return switch (cause) {
-      case NOT_X86_64 -> ONLY_X86_64;
-      case MALFORMED -> file + " is malformed";
-      case UNSUPPORTED -> "the proof does not cover a feature of " + file;
+      case NOT_X86_64 -> ONLY_X86_64_MESSAGE;
+      case MALFORMED -> fileLabel + " is malformed";
+      case UNSUPPORTED -> "the proof does not cover a feature of " + fileLabel;
       case REBUILT_WITHOUT_STRUCTURE ->
-          "no proof, as " + rebuilt + " lacks symbols or the linker's relocations";
+          "no proof, as " + rebuiltLabel + " lacks symbols or the linker's relocations";
       case FUNCTIONS -> "the functions differ";
-      case START_UP_CODE -> "the start-up code of " + file + " is unknown";
+      case START_UP_CODE -> "the start-up code of " + fileLabel + " is unknown";
       case DATA -> "data differs";
       case UNWIND_TABLES -> "unwind tables differ";
       case LINKING -> "it is linked differently";

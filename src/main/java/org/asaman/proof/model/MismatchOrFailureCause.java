@@ -46,14 +46,14 @@ public enum MismatchOrFailureCause {
   ARCHIVE("the zip headers differ"),
   UNEXPLAINED("no cause was found");
 
-  private final String sentence;
+  private final String description;
 
-  MismatchOrFailureCause(String sentence) {
-    this.sentence = sentence;
+  MismatchOrFailureCause(String description) {
+    this.description = description;
   }
 
-  public String sentence() {
-    return sentence;
+  public String description() {
+    return description;
   }
 
   /// As reports have it, such as `version-file`.

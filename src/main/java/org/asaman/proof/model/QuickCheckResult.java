@@ -7,44 +7,52 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// What a comparison of a wheel with its sdist found, without a build.
 ///
 /// @param findings what the sdist does not explain
-/// @param origins one for each file of the wheel
-/// @param openPlan whether code decides what a build installs, so that the list of files is not
-///   exact
+/// @param memberSources one for each file of the wheel
+/// @param hasDynamicFileList whether code decides what a build installs, so that the list of files
+///   is not exact
 /// @param buildHook the file or plug-in of the sdist that may write files
 public record QuickCheckResult(
     List<VerificationFinding> findings,
-    List<WheelMemberSource> origins,
+    List<WheelMemberSource> memberSources,
     boolean hasMachineCode,
-    boolean openPlan,
+    boolean hasDynamicFileList,
     Optional<String> buildHook)
     implements WheelToSdistStageResult {
   public QuickCheckResult(
-      List<VerificationFinding> findings, List<WheelMemberSource> origins, boolean openPlan) {
+      List<VerificationFinding> findings,
+      List<WheelMemberSource> memberSources,
+      boolean hasDynamicFileList) {
     this(
         findings,
-        origins,
-        origins.stream().anyMatch(origin -> origin.kind() == WheelMemberSource.Kind.MACHINE_CODE),
-        openPlan,
+        memberSources,
+        memberSources.stream()
+            .anyMatch(memberSource -> memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE),
+        hasDynamicFileList,
         Optional.empty());
   }
 
-  public QuickCheckResult withHook(Optional<String> hook) {
-    return new QuickCheckResult(findings, origins, hasMachineCode, openPlan, hook);
+  public QuickCheckResult withBuildHook(Optional<String> newBuildHook) {
+    return new QuickCheckResult(
+        findings, memberSources, hasMachineCode, hasDynamicFileList, newBuildHook);
   }
 
   /// Whether the sdist explains everything but machine code and inert files.
-  public boolean isTraced() {
+  public boolean isExplainedBySdist() {
     return findings.stream().allMatch(VerificationFinding::isNote);
   }
 
   @Override
-  public VerificationResultLabel word() {
-    return isTraced() ? VerificationResultLabel.TRACED : VerificationResultLabel.UNEXPLAINED;
+  public VerificationResultLabel label() {
+    return isExplainedBySdist()
+        ? VerificationResultLabel.TRACED
+        : VerificationResultLabel.UNEXPLAINED;
   }
 
   @Override
   public String summary() {
-    return isTraced() ? "" : ResultAndFindingFormatter.worst(withoutNotes());
+    return isExplainedBySdist()
+        ? ""
+        : ResultAndFindingFormatter.summarizeWorstFinding(findingsWithoutNotes());
   }
 
   @Override
@@ -53,7 +61,8 @@ public record QuickCheckResult(
   }
 
   @Override
-  public QuickCheckResult with(List<VerificationFinding> others) {
-    return new QuickCheckResult(others, origins, hasMachineCode, openPlan, buildHook);
+  public QuickCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new QuickCheckResult(
+        newFindings, memberSources, hasMachineCode, hasDynamicFileList, buildHook);
   }
 }

@@ -6,25 +6,25 @@ import java.util.List;
 /// that the index or the user's folder has.
 ///
 /// @param summary the line that is signed with the result
-/// @param noted whether it passes only with notes. A server's list has this fact without the
-///   findings
+/// @param passesWithNotes whether it passes only with notes. A server's list has this fact without
+///   the findings
 public record RebuildCheckResult(
-    WheelMatchLevel result,
+    WheelMatchLevel matchLevel,
     String summary,
-    boolean timesCopied,
-    boolean noted,
+    boolean timestampsCopied,
+    boolean passesWithNotes,
     List<MismatchOrFailureCause> causes,
     List<String> remarks,
     List<VerificationFinding> findings)
     implements WheelToSdistStageResult {
   /// A match, once the rebuilt wheel has the published timestamps.
-  public static RebuildCheckResult exceptForTimes(
+  public static RebuildCheckResult ofMatchExceptTimestamps(
       List<MismatchOrFailureCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     return new RebuildCheckResult(
         WheelMatchLevel.MATCH,
-        ResultAndFindingFormatter.COPIED,
+        ResultAndFindingFormatter.TIMESTAMPS_COPIED_SUMMARY,
         true,
         false,
         causes,
@@ -33,7 +33,8 @@ public record RebuildCheckResult(
   }
 
   @Override
-  public RebuildCheckResult with(List<VerificationFinding> others) {
-    return new RebuildCheckResult(result, summary, timesCopied, noted, causes, remarks, others);
+  public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new RebuildCheckResult(
+        matchLevel, summary, timestampsCopied, passesWithNotes, causes, remarks, newFindings);
   }
 }

@@ -13,42 +13,45 @@ import org.asaman.formats.requirements.Release;
 /// Words results and findings. Signed statements and the server store these words too.
 public final class ResultAndFindingFormatter {
   /// What the processor runs and reads; all else tells of the making.
-  private static final Set<String> LOADED =
+  private static final Set<String> RUNTIME_ELF_SECTIONS =
       Set.of(".text", ".rodata", ".data", ".init", ".fini", ".init_array", ".fini_array", ".plt");
 
-  private static final Pattern MACHINE_CODE = Pattern.compile(".*\\.(so|pyd|dll|dylib|exe)");
+  private static final Pattern NATIVE_BINARY_PATTERN =
+      Pattern.compile(".*\\.(so|pyd|dll|dylib|exe)");
 
   private ResultAndFindingFormatter() {}
 
   /// Said of a match that has the published files' own times.
-  static final String COPIED = "except for timestamps";
+  static final String TIMESTAMPS_COPIED_SUMMARY = "except for timestamps";
 
-  public static final String OTHER_COMPILER =
+  public static final String OTHER_COMPILER_SUMMARY =
       "only machine code differs, as it does with another compiler";
 
-  public static String noted(boolean hasNotes, String summary) {
+  public static String addNotesPrefix(boolean hasNotes, String summary) {
     return (hasNotes ? "passes with notes; otherwise " : "") + summary;
   }
 
   /// What to look at, in one line.
-  static String summary(
+  static String formatSummary(
       Release release,
-      WheelMatchLevel result,
+      WheelMatchLevel matchLevel,
       List<VerificationFinding> findings,
       List<String> remarks,
       List<MismatchOrFailureCause> causes) {
-    return switch (result) {
+    return switch (matchLevel) {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
       case EQUIVALENT ->
           causes.contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
-              ? MismatchOrFailureCause.OTHER_INSTRUCTIONS.sentence()
+              ? MismatchOrFailureCause.OTHER_INSTRUCTIONS.description()
               : "its machine code has the same instructions and data as a rebuild";
       case COMPILED ->
-          causes.contains(MismatchOrFailureCause.NOT_PROVEN) ? remarks.getFirst() : OTHER_COMPILER;
+          causes.contains(MismatchOrFailureCause.NOT_PROVEN)
+              ? remarks.getFirst()
+              : OTHER_COMPILER_SUMMARY;
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
-              ? worst(findings)
+              ? summarizeWorstFinding(findings)
               : remarks.stream()
                   .map(remark ->
                       remark
@@ -56,54 +59,64 @@ public final class ResultAndFindingFormatter {
                           .replaceFirst(
                               "^source distribution: not found", "has no source distribution"))
                   .findFirst()
-                  .orElseGet(() -> causes.getFirst().sentence());
+                  .orElseGet(() -> causes.getFirst().description());
     };
   }
 
   /// The first finding, and how many more make the wheel differ.
-  public static String worst(List<VerificationFinding> findings) {
-    long differing = findings.stream().filter(finding -> finding.differs()).count();
-    if (VerificationFinding.isOwnCodeProven(findings) && differing > 0) {
+  public static String summarizeWorstFinding(List<VerificationFinding> findings) {
+    long mismatchCount = findings.stream().filter(finding -> finding.isMismatch()).count();
+    if (VerificationFinding.isProvenExceptBundledLibraries(findings) && mismatchCount > 0) {
       return "its own machine code is proven, but not the "
-          + (differing == 1 ? "library" : differing + " libraries")
+          + (mismatchCount == 1 ? "library" : mismatchCount + " libraries")
           + " that its publisher added";
     }
-    return findings.getFirst().member() + " " + what(findings.getFirst()) + andMore(differing - 1);
+    return findings.getFirst().path()
+        + " "
+        + describeFinding(findings.getFirst())
+        + formatMoreFilesSuffix(mismatchCount - 1);
   }
 
   /// Says after a file's name how many more there are.
-  public static String andMore(long files) {
-    return files < 1 ? "" : " (and " + files + (files == 1 ? " more file)" : " more files)");
+  public static String formatMoreFilesSuffix(long fileCount) {
+    return fileCount < 1
+        ? ""
+        : " (and " + fileCount + (fileCount == 1 ? " more file)" : " more files)");
   }
 
   /// What differs in a member, in one line.
-  public static String what(VerificationFinding member) {
-    return byRule(member) + member.code().map(code -> "; " + code.sentence()).orElse("");
+  public static String describeFinding(VerificationFinding finding) {
+    return describeByType(finding)
+        + finding.machineCodeReport().map(report -> "; " + report.describe()).orElse("");
   }
 
-  private static String byRule(VerificationFinding member) {
-    return switch (member.rule()) {
-      case ADDED_FILE -> addedFile(member);
-      case CHANGED_FILE -> change(member, "the source");
-      case MACHINE_CODE -> changedMachineCode(member);
-      case OTHER_COMPILER -> machineCode(member.differences());
+  private static String describeByType(VerificationFinding finding) {
+    return switch (finding.type()) {
+      case ADDED_FILE -> describeAddedFile(finding);
+      case CHANGED_FILE -> describeChangedFile(finding, "the source");
+      case MACHINE_CODE -> describeChangedMachineCode(finding);
+      case OTHER_COMPILER -> describeSectionDifferences(finding.differences());
       case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
       case BUNDLED_LIBRARY ->
           "is a library of another system, added after the build"
-              + member.identity().map(file -> " (sha256:" + file.sha256() + ")").orElse("");
-      case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
-      case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
+              + finding
+                  .fingerprint()
+                  .map(fingerprint -> " (sha256:" + fingerprint.sha256() + ")")
+                  .orElse("");
+      case ENTRY_POINTS -> "defines other commands or plug-ins" + formatDetailSuffix(finding);
+      case REQUIREMENTS ->
+          "requires other packages or another Python" + formatDetailSuffix(finding);
       case SOURCE_FILE ->
-          member.expected()
+          finding.existsInReference()
               ? "is as in the source distribution, but a rebuild changes it"
               : "is in the source distribution, but a rebuild leaves it out";
       case MISSING_CONTENT ->
-          member.published()
+          finding.existsInPublished()
               ? "lacks lines that the source gives"
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
       case METADATA, ENTRY_POINTS_FORMAT ->
-          member.fact().isPresent()
+          finding.headlineDetail().isPresent()
               ? "has another spelling or order, which installers may act on"
               : "describes the package differently";
       case WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT -> "describes the package differently";
@@ -119,40 +132,44 @@ public final class ResultAndFindingFormatter {
       case FILE_TYPE -> "is a link in only one of the two wheels";
       case EXECUTABLE_BIT -> "has another executable bit than its source gives";
       case EMPTY_FOLDER ->
-          member.published()
+          finding.existsInPublished()
               ? "is an empty folder that the source does not give"
               : "is missing, but a build has this empty folder";
-      case SHARED_DESTINATION -> "is installed at the same path as another file" + detail(member);
-      case BROKEN_SDIST -> "gives no usable wheel, though its commit does" + detail(member);
-      case NOT_BUILT_FROM_COMMIT -> notBuiltFromCommit(member);
-      case OTHER_RECIPE -> "is not as pip or uv would build it from the source" + detail(member);
+      case SHARED_DESTINATION ->
+          "is installed at the same path as another file" + formatDetailSuffix(finding);
+      case BROKEN_SDIST ->
+          "gives no usable wheel, though its commit does" + formatDetailSuffix(finding);
+      case NOT_BUILT_FROM_COMMIT -> describeCommitBuildMismatch(finding);
+      case OTHER_RECIPE ->
+          "is not as pip or uv would build it from the source" + formatDetailSuffix(finding);
       case FOREIGN_RECORD ->
           "is malformed, or lists files of others, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
-              + member.fact().map(FindingHeadlineDetail::text).orElse("a file")
+              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("a file")
               + " of the source distribution, but the project's layout does not install it here";
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
       case CRATE_VERSION ->
           "has a crate in a version that Cargo would not have chosen at its upload"
-              + detail(member);
+              + formatDetailSuffix(finding);
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
           "does not follow from "
-              + member.fact().map(FindingHeadlineDetail::text).orElse("its input");
+              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
       case NOT_IN_COMMIT ->
           "is not in the commit"
-              + (member.role() == FileExecutionRisk.STARTUP
+              + (finding.executionRisk() == FileExecutionRisk.STARTUP
                   ? ", and runs whenever Python starts"
                   : "");
-      case CHANGED_SINCE_COMMIT -> change(member, "the commit");
-      case CHANGED_SINCE_ACCEPTED -> change(member, "the accepted file");
-      case NEW_IN_UPDATE -> member.fact().map(FindingHeadlineDetail::text).orElse("");
+      case CHANGED_SINCE_COMMIT -> describeChangedFile(finding, "the commit");
+      case CHANGED_SINCE_ACCEPTED -> describeChangedFile(finding, "the accepted file");
+      case NEW_IN_UPDATE -> finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
-      case NOT_DECLARED_IN_COMMIT -> "differs from what the commit declares" + detail(member);
-      case NOT_CHECKED -> "could not be checked" + detail(member);
+      case NOT_DECLARED_IN_COMMIT ->
+          "differs from what the commit declares" + formatDetailSuffix(finding);
+      case NOT_CHECKED -> "could not be checked" + formatDetailSuffix(finding);
       case LINK -> "is a link";
       case INSTALLED_CHANGED -> "was changed after installation";
       case INSTALLED_REMOVED -> "was removed after installation";
@@ -165,47 +182,48 @@ public final class ResultAndFindingFormatter {
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of "
-              + member.fact().map(FindingHeadlineDetail::text).orElse("its module");
-      case OTHER_BUILDER -> otherBuilder(member);
-      case UNNAMED -> member.fact().map(FindingHeadlineDetail::text).orElse("");
+              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("its module");
+      case OTHER_BUILDER -> describeBuilderMismatch(finding);
+      case UNNAMED -> finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("");
       case RECORD -> "lists different hashes";
-      case ARCHIVE -> archive(member);
+      case ARCHIVE -> describeArchiveDifferences(finding);
     };
   }
 
-  private static String addedFile(VerificationFinding member) {
-    return MACHINE_CODE.matcher(member.member()).matches() && !member.differences().isEmpty()
+  private static String describeAddedFile(VerificationFinding finding) {
+    return NATIVE_BINARY_PATTERN.matcher(finding.path()).matches()
+            && !finding.differences().isEmpty()
         ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
-        : member
-                .fact()
+        : finding
+                .headlineDetail()
                 .filter(FindingHeadlineDetail.SourceFile.class::isInstance)
-                .map(own ->
+                .map(sourceFile ->
                     "is not among the files that the source installs, though the source has "
-                        + own.text())
+                        + sourceFile.text())
                 .orElse("is not in the source distribution")
-            + (FileExecutionRisk.of(member.member()) == FileExecutionRisk.STARTUP
+            + (FileExecutionRisk.of(finding.path()) == FileExecutionRisk.STARTUP
                 ? ", and runs whenever Python starts"
                 : "");
   }
 
-  private static String changedMachineCode(VerificationFinding member) {
-    return member
-        .fact()
+  private static String describeChangedMachineCode(VerificationFinding finding) {
+    return finding
+        .headlineDetail()
         .map(FindingHeadlineDetail::text)
-        .map(what -> what + ", and the rebuilt file does not")
+        .map(capability -> capability + ", and the rebuilt file does not")
         .orElse("contains different machine code");
   }
 
-  private static String notBuiltFromCommit(VerificationFinding member) {
-    return !member.expected()
+  private static String describeCommitBuildMismatch(VerificationFinding finding) {
+    return !finding.existsInReference()
         ? "gets installed, but a build of the commit lacks it"
-        : member.published()
-            ? change(member, "a build of the commit")
+        : finding.existsInPublished()
+            ? describeChangedFile(finding, "a build of the commit")
             : "is missing, but a build of the commit installs it";
   }
 
-  private static String otherBuilder(VerificationFinding member) {
-    return member.differences().stream()
+  private static String describeBuilderMismatch(VerificationFinding finding) {
+    return finding.differences().stream()
         .map(ArchiveDifference::place)
         .distinct()
         .limit(3)
@@ -213,80 +231,101 @@ public final class ResultAndFindingFormatter {
             Collectors.joining(
                 ", ",
                 "is different for "
-                    + member.fact().map(FindingHeadlineDetail::text).orElse("")
+                    + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("")
                     + " (",
                 ")"));
   }
 
-  private static String archive(VerificationFinding member) {
-    return member.differences().stream()
+  private static String describeArchiveDifferences(VerificationFinding finding) {
+    return finding.differences().stream()
         .map(ArchiveDifference::place)
         .distinct()
         .collect(Collectors.joining(", ", "differs in ", ""));
   }
 
-  private static String change(VerificationFinding file, String other) {
-    List<ArchiveDifference> all = file.differences();
-    Optional<String> dropped =
-        VerificationFinding.lines(all).stream()
+  private static String describeChangedFile(VerificationFinding finding, String referenceLabel) {
+    List<ArchiveDifference> differences = finding.differences();
+    Optional<String> firstRemovedLine =
+        VerificationFinding.toDiffLines(differences).stream()
             .filter(line -> line.startsWith("+") && !line.substring(1).isBlank())
             .map(line -> line.substring(1).strip())
             .findFirst();
-    if (file.fact().filter(FindingHeadlineDetail.AddedLine.class::isInstance).isPresent()) {
-      return "has a line that " + other + " does not give: " + file.fact().get().text();
+    if (finding
+        .headlineDetail()
+        .filter(FindingHeadlineDetail.AddedLine.class::isInstance)
+        .isPresent()) {
+      return "has a line that "
+          + referenceLabel
+          + " does not give: "
+          + finding.headlineDetail().get().text();
     }
-    if (all.isEmpty() || all.getFirst().kind() != ArchiveDifference.Kind.TEXT) {
+    if (differences.isEmpty() || differences.getFirst().kind() != ArchiveDifference.Kind.TEXT) {
       return "has other bytes than "
-          + other
-          + all.stream()
+          + referenceLabel
+          + differences.stream()
               .findFirst()
-              .map(one -> " (%s: %s, not %s)".formatted(one.place(), one.left(), one.right()))
+              .map(difference ->
+                  " (%s: %s, not %s)"
+                      .formatted(difference.place(), difference.left(), difference.right()))
               .orElse("");
     }
-    return VerificationFinding.added(all)
-        .map(line -> "has a line in another place than " + other + ": " + line)
-        .or(() -> dropped.map(line -> "lacks a line that " + other + " gives: " + line))
-        .orElse("has other blank lines than " + other + ", in " + all.getFirst().place());
+    return VerificationFinding.findFirstAddedLine(differences)
+        .map(line -> "has a line in another place than " + referenceLabel + ": " + line)
+        .or(() ->
+            firstRemovedLine.map(line -> "lacks a line that " + referenceLabel + " gives: " + line))
+        .orElse(
+            "has other blank lines than "
+                + referenceLabel
+                + ", in "
+                + differences.getFirst().place());
   }
 
-  private static String machineCode(List<ArchiveDifference> differences) {
-    TreeMap<String, ArchiveDifference> sections = new TreeMap<>();
+  private static String describeSectionDifferences(List<ArchiveDifference> differences) {
+    TreeMap<String, ArchiveDifference> differencesBySection = new TreeMap<>();
     for (ArchiveDifference difference : differences) {
       if (difference.place().startsWith("section ")) {
-        sections.put(difference.place().substring(8), difference);
+        differencesBySection.put(difference.place().substring(8), difference);
       }
     }
-    List<String> words = new ArrayList<>();
-    ArchiveDifference comment = sections.get(".comment");
-    if (comment != null) {
-      words.add(
-          "compiled by " + compilers(comment, "-") + ", and here by " + compilers(comment, "+"));
+    List<String> phrases = new ArrayList<>();
+    ArchiveDifference commentSectionDiff = differencesBySection.get(".comment");
+    if (commentSectionDiff != null) {
+      phrases.add(
+          "compiled by "
+              + formatCompilerNames(commentSectionDiff, "-")
+              + ", and here by "
+              + formatCompilerNames(commentSectionDiff, "+"));
     }
-    ArchiveDifference debug = sections.get(".debug_info");
-    if (debug != null && debug.left().isEmpty()) {
-      words.add("its debug information was removed");
+    ArchiveDifference debugInfoDiff = differencesBySection.get(".debug_info");
+    if (debugInfoDiff != null && debugInfoDiff.left().isEmpty()) {
+      phrases.add("its debug information was removed");
     }
-    Set<String> loaded = new TreeSet<>(sections.keySet());
-    loaded.retainAll(LOADED);
-    words.add(
-        sections.isEmpty()
+    Set<String> changedRuntimeSections = new TreeSet<>(differencesBySection.keySet());
+    changedRuntimeSections.retainAll(RUNTIME_ELF_SECTIONS);
+    phrases.add(
+        differencesBySection.isEmpty()
             ? "its bytes differ"
-            : loaded.isEmpty()
+            : changedRuntimeSections.isEmpty()
                 ? "the code itself is the same"
-                : "other code or data (" + String.join(" ", loaded) + ")");
-    return String.join("; ", words);
+                : "other code or data (" + String.join(" ", changedRuntimeSections) + ")");
+    return String.join("; ", phrases);
   }
 
-  private static String compilers(ArchiveDifference comment, String sign) {
-    String compilers =
-        VerificationFinding.lines(List.of(comment)).stream()
-            .filter(line -> line.startsWith(sign))
+  private static String formatCompilerNames(
+      ArchiveDifference commentSectionDiff, String diffPrefix) {
+    String compilerNames =
+        VerificationFinding.toDiffLines(List.of(commentSectionDiff)).stream()
+            .filter(line -> line.startsWith(diffPrefix))
             .map(line -> line.substring(1))
             .collect(Collectors.joining(" and "));
-    return compilers.isEmpty() ? "an unknown compiler" : compilers;
+    return compilerNames.isEmpty() ? "an unknown compiler" : compilerNames;
   }
 
-  private static String detail(VerificationFinding finding) {
-    return finding.fact().map(FindingHeadlineDetail::text).map(fact -> ": " + fact).orElse("");
+  private static String formatDetailSuffix(VerificationFinding finding) {
+    return finding
+        .headlineDetail()
+        .map(FindingHeadlineDetail::text)
+        .map(detail -> ": " + detail)
+        .orElse("");
   }
 }

@@ -30,44 +30,44 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
       String builder,
       Optional<WheelMatchLevel> result,
       String what,
-      Optional<File> statement,
-      Optional<File> other,
+      Optional<AttestationStoreFile> statement,
+      Optional<AttestationStoreFile> other,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
           List<MismatchOrFailureCause> causes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
 
   /// A file of an evidence folder, by its path there.
-  public record File(String path, String sha256) {}
+  public record AttestationStoreFile(String path, String sha256) {}
 
   /// A rebuild here counts like that of any builder.
-  public TrustedBuilderVotes with(WheelMatchLevel own, String what) {
-    Vote here =
+  public TrustedBuilderVotes withLocalVote(WheelMatchLevel localMatchLevel, String summary) {
+    Vote localVote =
         new Vote(
             TrustedBuildersConfig.LOCAL_BUILDER_NAME,
-            Optional.of(own),
-            own == WheelMatchLevel.MATCH ? "" : own + ": " + what,
+            Optional.of(localMatchLevel),
+            localMatchLevel == WheelMatchLevel.MATCH ? "" : localMatchLevel + ": " + summary,
             Optional.empty(),
             Optional.empty(),
             List.of(),
             false);
     return new TrustedBuilderVotes(
-        quorum, require, Stream.concat(votes.stream(), Stream.of(here)).toList());
+        quorum, require, Stream.concat(votes.stream(), Stream.of(localVote)).toList());
   }
 
-  public boolean agrees(Vote vote) {
-    return vote.result().filter(one -> one.compareTo(require) <= 0).isPresent();
+  public boolean confirmsWheel(Vote vote) {
+    return vote.result().filter(matchLevel -> matchLevel.compareTo(require) <= 0).isPresent();
   }
 
   /// Those who agree, the best results first.
-  public List<Vote> agreeing() {
+  public List<Vote> confirmingVotes() {
     return votes.stream()
-        .filter(this::agrees)
+        .filter(this::confirmsWheel)
         .sorted(Comparator.comparing(vote -> vote.result().orElseThrow()))
         .toList();
   }
 
   /// Whether a rebuild on this machine is among them.
-  public boolean fromHere() {
+  public boolean includesLocalRebuild() {
     return votes.stream()
         .anyMatch(vote -> vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
   }
@@ -76,44 +76,50 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    text.append("confirmed by ").append(agreeing().size());
+    text.append("confirmed by ").append(confirmingVotes().size());
     text.append(" of ").append(quorum).append(" builders");
-    if (!agreeing().isEmpty()) {
+    if (!confirmingVotes().isEmpty()) {
       text.append(
-          agreeing().stream().map(Vote::builder).collect(Collectors.joining(", ", " (", ")")));
+          confirmingVotes().stream()
+              .map(Vote::builder)
+              .collect(Collectors.joining(", ", " (", ")")));
     }
-    objections().forEach((what, builders) -> text.append("; " + builders + ": " + what));
+    groupDissentersByReason()
+        .forEach((reason, builders) -> text.append("; " + builders + ": " + reason));
     return text.toString();
   }
 
   /// What is said against the wheel, and by whom.
-  public SortedMap<String, String> objections() {
-    return objections(_ -> true);
+  public SortedMap<String, String> groupDissentersByReason() {
+    return groupDissentersByReason(_ -> true);
   }
 
-  public SortedMap<String, String> objections(Predicate<Vote> chosen) {
+  public SortedMap<String, String> groupDissentersByReason(Predicate<Vote> voteFilter) {
     return votes.stream()
-        .filter(chosen)
+        .filter(voteFilter)
         .filter(vote ->
-            !agrees(vote)
+            !confirmsWheel(vote)
                 && (vote.result().isPresent() || vote.refused())
                 && !vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME))
         .collect(
             Collectors.toMap(
-                Vote::what, Vote::builder, (some, one) -> some + ", " + one, TreeMap::new));
+                Vote::what,
+                Vote::builder,
+                (builderNames, builderName) -> builderNames + ", " + builderName,
+                TreeMap::new));
   }
 
-  public boolean suffice() {
-    return agreeing().size() >= quorum;
+  public boolean reachesQuorum() {
+    return confirmingVotes().size() >= quorum;
   }
 
   /// Whether enough others signed that the wheel matches its source.
-  public boolean reproduced() {
-    return !fromHere()
+  public boolean wasReproducedByOthers() {
+    return !includesLocalRebuild()
         && votes.stream()
                 .filter(vote ->
                     vote.result()
-                        .filter(one -> one.compareTo(WheelMatchLevel.EQUIVALENT) <= 0)
+                        .filter(matchLevel -> matchLevel.compareTo(WheelMatchLevel.EQUIVALENT) <= 0)
                         .isPresent())
                 .filter(vote -> vote.statement().isPresent())
                 .count()
@@ -121,7 +127,7 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
   }
 
   /// The best result that as many builders as must agree can vouch for.
-  public WheelMatchLevel result() {
+  public WheelMatchLevel quorumMatchLevel() {
     return votes.stream()
         .flatMap(vote -> vote.result().stream())
         .sorted()
@@ -131,22 +137,23 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
   }
 
   /// What the trusted builders signed.
-  public WheelToSdistStageResult outcome() {
-    if (result() == WheelMatchLevel.MATCH && needs(MismatchOrFailureCause.CLOCK)) {
-      return RebuildCheckResult.exceptForTimes(List.of(), List.of(), List.of());
+  public WheelToSdistStageResult toStageResult() {
+    if (quorumMatchLevel() == WheelMatchLevel.MATCH
+        && hasConfirmingVoteWithCause(MismatchOrFailureCause.CLOCK)) {
+      return RebuildCheckResult.ofMatchExceptTimestamps(List.of(), List.of(), List.of());
     }
-    return result() == WheelMatchLevel.EQUIVALENT
-            && needs(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+    return quorumMatchLevel() == WheelMatchLevel.EQUIVALENT
+            && hasConfirmingVoteWithCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
         ? WheelToSdistStageResult.of(
-            result(),
-            MismatchOrFailureCause.OTHER_INSTRUCTIONS.sentence(),
+            quorumMatchLevel(),
+            MismatchOrFailureCause.OTHER_INSTRUCTIONS.description(),
             List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
             List.of(),
             List.of())
-        : WheelToSdistStageResult.of(result(), "");
+        : WheelToSdistStageResult.of(quorumMatchLevel(), "");
   }
 
-  private boolean needs(MismatchOrFailureCause cause) {
-    return agreeing().stream().anyMatch(vote -> vote.causes().contains(cause));
+  private boolean hasConfirmingVoteWithCause(MismatchOrFailureCause cause) {
+    return confirmingVotes().stream().anyMatch(vote -> vote.causes().contains(cause));
   }
 }

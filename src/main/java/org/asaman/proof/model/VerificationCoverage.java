@@ -8,52 +8,69 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// What a run was for, and what it did not verify.
 ///
-/// @param python the version of the interpreter that the wheels are for
-/// @param noDependencies whether the input is valid and names no package at all
-/// @param wheelFolder what an environment was compared with, in place of any source
-/// @param quick whether the run built nothing
+/// @param pythonVersion the version of the interpreter that the wheels are for
+/// @param hasNoDependencies whether the input is valid and names no package at all
+/// @param wheelDirectory what an environment was compared with, in place of any source
+/// @param isQuickCheck whether the run built nothing
 public record VerificationCoverage(
-    Optional<String> python,
-    List<LeftOut> leftOut,
+    Optional<String> pythonVersion,
+    List<SkippedItem> skippedItems,
     List<String> skippedGroups,
-    boolean noDependencies,
-    Optional<SettingsLoosenedSinceBaseline> since,
-    Optional<Path> wheelFolder,
-    boolean quick) {
+    boolean hasNoDependencies,
+    Optional<SettingsLoosenedSinceBaseline> baseline,
+    Optional<Path> wheelDirectory,
+    boolean isQuickCheck) {
   public static final VerificationCoverage NONE =
       new VerificationCoverage(Optional.empty(), List.of(), List.of(), false);
 
   public VerificationCoverage(
-      Optional<String> python,
-      List<LeftOut> leftOut,
+      Optional<String> pythonVersion,
+      List<SkippedItem> skippedItems,
       List<String> skippedGroups,
-      boolean noDependencies) {
-    this(python, leftOut, skippedGroups, noDependencies, Optional.empty(), Optional.empty(), false);
+      boolean hasNoDependencies) {
+    this(
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
-  public VerificationCoverage with(
-      Optional<SettingsLoosenedSinceBaseline> earlier, boolean withoutBuilds) {
+  public VerificationCoverage withBaselineAndQuickMode(
+      Optional<SettingsLoosenedSinceBaseline> newBaseline, boolean isQuickMode) {
     return new VerificationCoverage(
-        python, leftOut, skippedGroups, noDependencies, earlier, wheelFolder, withoutBuilds);
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        newBaseline,
+        wheelDirectory,
+        isQuickMode);
   }
 
-  public List<String> names(Reason reason) {
-    return leftOut.stream().filter(one -> one.reason() == reason).map(LeftOut::name).toList();
+  public List<String> skippedNames(SkipReason reason) {
+    return skippedItems.stream()
+        .filter(item -> item.reason() == reason)
+        .map(SkippedItem::name)
+        .toList();
   }
 
   /// A file or package that the input permits and that was not verified.
-  public record LeftOut(Reason reason, String name) {
+  public record SkippedItem(SkipReason reason, String name) {
     /// The normalised name of its package.
-    public String project() {
+    public String normalizedName() {
       return ProjectName.normalize(
           name.replaceFirst("[^\\w.-].*", "")
               .replaceFirst(
-                  name.endsWith(".whl") ? "-.*" : reason == Reason.SDIST ? "-[^-]*$" : "$", ""));
+                  name.endsWith(".whl") ? "-.*" : reason == SkipReason.SDIST ? "-[^-]*$" : "$",
+                  ""));
     }
   }
 
   /// Why something was left out.
-  public enum Reason {
+  public enum SkipReason {
     /// A wheel that no installer takes for this Python and machine.
     PLATFORM,
     /// A variant of a wheel, which installers take only on request.

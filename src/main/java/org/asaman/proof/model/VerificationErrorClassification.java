@@ -10,21 +10,22 @@ import org.asaman.formats.requirements.Release;
 
 /// What a problem with one release means for its result.
 ///
-/// @param contradicts whether a file is not the one that the input or the index lists
-public record VerificationErrorClassification(MismatchOrFailureCause cause, boolean contradicts) {
+/// @param isIntegrityFailure whether a file is not the one that the input or the index lists
+public record VerificationErrorClassification(
+    MismatchOrFailureCause cause, boolean isIntegrityFailure) {
   /// Throws the problem if it says nothing about the release.
-  public static VerificationErrorClassification of(Problem problem) {
+  public static VerificationErrorClassification classify(Problem problem) {
     MismatchOrFailureCause cause =
         switch (problem) {
-          case Problem.NotFound missing ->
-              missing.description().equals(Problem.NotFound.SDIST)
+          case Problem.NotFound notFound ->
+              notFound.description().equals(Problem.NotFound.SDIST)
                   ? MismatchOrFailureCause.NO_SDIST
                   : MismatchOrFailureCause.NOT_IN_INDEX;
           case Problem.InvalidPin _ -> MismatchOrFailureCause.OTHER_INPUTS;
           case Problem.Quarantined _ -> MismatchOrFailureCause.QUARANTINED;
           case Problem.StaleLock _, Problem.BuildFailed _ -> MismatchOrFailureCause.BUILD_FAILS;
-          case Problem.UnresolvedBuildRequirements unresolved ->
-              unresolved.indexUnreachable()
+          case Problem.UnresolvedBuildRequirements resolutionFailure ->
+              resolutionFailure.indexUnreachable()
                   ? MismatchOrFailureCause.NO_ANSWER
                   : MismatchOrFailureCause.NO_TOOLS;
           case Problem.BadInterpreter _ -> MismatchOrFailureCause.NO_TOOLS;
@@ -42,30 +43,31 @@ public record VerificationErrorClassification(MismatchOrFailureCause cause, bool
 
   /// Makes any fault in the check of one release a problem of that release, so that the run goes
   /// on.
-  public static Problem problemOf(Release release, Throwable fault) {
-    return switch (fault) {
-      case MachineSetupException ofRun -> throw ofRun;
-      case CancellationException stopped -> throw stopped;
-      case AsamanException known -> known.problem();
+  public static Problem toReleaseProblem(Release release, Throwable error) {
+    return switch (error) {
+      case MachineSetupException setupError -> throw setupError;
+      case CancellationException cancellation -> throw cancellation;
+      case AsamanException asamanError -> asamanError.problem();
       case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());
       default ->
           new Problem.BadArchive(
               release.displayName(),
               "",
               "could not be checked, for a fault in asaman ("
-                  + DisplayTextSanitizer.truncate(fault.toString(), 200)
+                  + DisplayTextSanitizer.truncate(error.toString(), 200)
                   + "); please report it");
     };
   }
 
   /// The result of a release none of whose wheels could be looked at.
-  public WheelVerificationResult resultOf(Release release, List<String> remarks) {
-    WheelMatchLevel result = contradicts ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
+  public WheelVerificationResult toVerificationResult(Release release, List<String> remarks) {
+    WheelMatchLevel matchLevel =
+        isIntegrityFailure ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
     return WheelVerificationResult.of(
             DistributionFileId.of(release),
-            WheelToSdistStageResult.of(release, result, List.of(cause), remarks, List.of()))
-        .with(
-            contradicts
+            WheelToSdistStageResult.of(release, matchLevel, List.of(cause), remarks, List.of()))
+        .withPublicationStatus(
+            isIntegrityFailure
                 ? WheelPublicationInfo.Status.ALTERED
                 : WheelPublicationInfo.Status.PUBLISHED);
   }

@@ -9,50 +9,51 @@ import org.asaman.proof.model.ArchiveDifference.Kind;
 
 /// One thing that a check found in a file of a wheel. [ResultAndFindingFormatter] words it.
 ///
-/// @param concern that of the rule, or what a stored report says
-/// @param member the path of the file; empty for the archive itself
-/// @param published whether the published archive has the file
-/// @param expected whether the trusted side has it: the rebuilt wheel, the sdist or the commit
+/// @param category that of the rule, or what a stored report says
+/// @param path the path of the file; empty for the archive itself
+/// @param existsInPublished whether the published archive has the file
+/// @param existsInReference whether the trusted side has it: the rebuilt wheel, the sdist or the
+///   commit
 /// @param differences between the published file (left) and the expected one (right)
-/// @param code what `--machine-code` found
-/// @param identity empty for a harmless difference, and in what earlier versions stored
+/// @param machineCodeReport what `--machine-code` found
+/// @param fingerprint empty for a harmless difference, and in what earlier versions stored
 public record VerificationFinding(
-    FindingType rule,
-    FindingCategory concern,
-    String member,
-    Optional<FindingHeadlineDetail> fact,
-    boolean published,
-    boolean expected,
+    FindingType type,
+    FindingCategory category,
+    String path,
+    Optional<FindingHeadlineDetail> headlineDetail,
+    boolean existsInPublished,
+    boolean existsInReference,
     List<ArchiveDifference> differences,
     Optional<FileTextExcerpt> excerpt,
-    Optional<MachineCodeEquivalenceReport> code,
-    Optional<FindingFingerprint> identity) {
+    Optional<MachineCodeEquivalenceReport> machineCodeReport,
+    Optional<FindingFingerprint> fingerprint) {
   /// What makes a wheel differ comes first, by what it can do. A changed line is easier to miss
   /// than an added file, so it comes before.
   public static final Comparator<VerificationFinding> WORST_FIRST =
-      Comparator.comparing((VerificationFinding finding) -> finding.concern().result())
+      Comparator.comparing((VerificationFinding finding) -> finding.category().matchLevel())
           .reversed()
-          .thenComparing(VerificationFinding::isEmptyFile)
-          .thenComparing(VerificationFinding::role)
-          .thenComparing(finding -> !finding.changesLines())
-          .thenComparing(finding -> finding.rule() != FindingType.UNEXPECTED_MACHINE_CODE)
-          .thenComparing(VerificationFinding::concern);
+          .thenComparing(VerificationFinding::isAddedEmptyFile)
+          .thenComparing(VerificationFinding::executionRisk)
+          .thenComparing(finding -> !finding.isModifiedFile())
+          .thenComparing(finding -> finding.type() != FindingType.UNEXPECTED_MACHINE_CODE)
+          .thenComparing(VerificationFinding::category);
 
-  private static final String NO_BYTES = Digest.ofUtf8("").hash();
+  private static final String EMPTY_FILE_SHA256 = Digest.ofUtf8("").hash();
 
   public VerificationFinding(
-      FindingType rule,
-      String member,
-      boolean published,
-      boolean expected,
+      FindingType type,
+      String path,
+      boolean existsInPublished,
+      boolean existsInReference,
       List<ArchiveDifference> differences) {
     this(
-        rule,
-        rule.concern(),
-        member,
+        type,
+        type.category(),
+        path,
         Optional.empty(),
-        published,
-        expected,
+        existsInPublished,
+        existsInReference,
         differences,
         Optional.empty(),
         Optional.empty(),
@@ -60,182 +61,248 @@ public record VerificationFinding(
   }
 
   /// A finding in a published file that was compared with no other.
-  public static VerificationFinding of(FindingType rule, String member) {
-    return new VerificationFinding(rule, member, true, false, List.of());
+  public static VerificationFinding of(FindingType type, String path) {
+    return new VerificationFinding(type, path, true, false, List.of());
   }
 
   /// The same as a note, which fails only a strict check.
   public VerificationFinding asNote() {
-    return as(rule, FindingCategory.INERT);
+    return withTypeAndCategory(type, FindingCategory.INERT);
   }
 
   public boolean isNote() {
-    return concern == FindingCategory.INERT;
+    return category == FindingCategory.INERT;
   }
 
   /// Whether it makes a wheel differ.
-  public boolean differs() {
-    return concern.result() == WheelMatchLevel.DIFFERS;
+  public boolean isMismatch() {
+    return category.matchLevel() == WheelMatchLevel.DIFFERS;
   }
 
   /// A note as the difference that it is, whichever rule explains it.
-  public VerificationFinding counted() {
+  public VerificationFinding escalateNote() {
     if (!isNote()) {
       return this;
     }
-    FindingCategory bySides =
-        !published
+    FindingCategory fallbackCategory =
+        !existsInPublished
             ? FindingCategory.LESS
-            : expected ? FindingCategory.OTHER_CODE : FindingCategory.NOT_IN_SDIST;
-    return as(rule, rule.concern().result() == WheelMatchLevel.DIFFERS ? rule.concern() : bySides);
+            : existsInReference ? FindingCategory.OTHER_CODE : FindingCategory.NOT_IN_SDIST;
+    return withTypeAndCategory(
+        type,
+        type.category().matchLevel() == WheelMatchLevel.DIFFERS
+            ? type.category()
+            : fallbackCategory);
   }
 
   /// A note as if the rule that explains it were the last word. That guides the search for a
   /// recipe, and decides no result.
-  public VerificationFinding excused() {
-    return isNote() && rule.concern().result() != WheelMatchLevel.DIFFERS
-        ? as(rule, rule.concern())
+  public VerificationFinding treatNoteAsHarmless() {
+    return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
+        ? withTypeAndCategory(type, type.category())
         : this;
   }
 
   /// The same under another rule. A note stays one.
-  public VerificationFinding as(FindingType other) {
-    return as(other, isNote() ? concern : other.concern());
+  public VerificationFinding withType(FindingType newType) {
+    return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }
 
-  private VerificationFinding as(FindingType other, FindingCategory weight) {
+  private VerificationFinding withTypeAndCategory(
+      FindingType newType, FindingCategory newCategory) {
     return new VerificationFinding(
-        other, weight, member, fact, published, expected, differences, excerpt, code, identity);
+        newType,
+        newCategory,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        fingerprint);
   }
 
-  VerificationFinding withoutProof() {
-    return rule == FindingType.EQUIVALENT_CODE
-        ? new VerificationFinding(FindingType.OTHER_COMPILER, member, true, true, differences)
+  VerificationFinding withoutMachineCodeProof() {
+    return type == FindingType.EQUIVALENT_CODE
+        ? new VerificationFinding(FindingType.OTHER_COMPILER, path, true, true, differences)
         : this;
   }
 
-  public VerificationFinding naming(FindingHeadlineDetail other) {
-    return naming(Optional.of(other));
+  public VerificationFinding withHeadlineDetail(FindingHeadlineDetail detail) {
+    return withHeadlineDetail(Optional.of(detail));
   }
 
-  public VerificationFinding naming(Optional<FindingHeadlineDetail> other) {
+  public VerificationFinding withHeadlineDetail(Optional<FindingHeadlineDetail> detail) {
     return new VerificationFinding(
-        rule, concern, member, other, published, expected, differences, excerpt, code, identity);
+        type,
+        category,
+        path,
+        detail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        fingerprint);
   }
 
-  public VerificationFinding identified(FindingFingerprint by) {
-    return identified(Optional.of(by));
+  public VerificationFinding withFingerprint(FindingFingerprint newFingerprint) {
+    return withFingerprint(Optional.of(newFingerprint));
   }
 
-  public VerificationFinding identified(Optional<FindingFingerprint> by) {
+  public VerificationFinding withFingerprint(Optional<FindingFingerprint> newFingerprint) {
     return new VerificationFinding(
-        rule, concern, member, fact, published, expected, differences, excerpt, code, by);
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        newFingerprint);
   }
 
-  public VerificationFinding showing(Optional<FileTextExcerpt> text) {
+  public VerificationFinding withExcerpt(Optional<FileTextExcerpt> newExcerpt) {
     return new VerificationFinding(
-        rule, concern, member, fact, published, expected, differences, text, code, identity);
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        newExcerpt,
+        machineCodeReport,
+        fingerprint);
   }
 
   /// The same file with only these lines to show.
-  public VerificationFinding showingOnly(List<ArchiveDifference> lines) {
+  public VerificationFinding withOnlyDifferences(List<ArchiveDifference> newDifferences) {
     return new VerificationFinding(
-        rule, concern, member, fact, published, expected, lines, Optional.empty(), code, identity);
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        newDifferences,
+        Optional.empty(),
+        machineCodeReport,
+        fingerprint);
   }
 
   /// Adds what the comparison of functions found.
-  public VerificationFinding with(
-      MachineCodeEquivalenceReport report, List<ArchiveDifference> listings) {
-    List<ArchiveDifference> all = Stream.concat(listings.stream(), differences.stream()).toList();
-    Optional<MachineCodeEquivalenceReport> proof = Optional.of(report);
+  public VerificationFinding withMachineCodeReport(
+      MachineCodeEquivalenceReport report, List<ArchiveDifference> disassemblyDiffs) {
+    List<ArchiveDifference> allDifferences =
+        Stream.concat(disassemblyDiffs.stream(), differences.stream()).toList();
+    Optional<MachineCodeEquivalenceReport> newReport = Optional.of(report);
     return new VerificationFinding(
-        rule, concern, member, fact, published, expected, all, excerpt, proof, identity);
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        allDifferences,
+        excerpt,
+        newReport,
+        fingerprint);
   }
 
   /// Whether both wheels have the file, with machine code that is not proven equivalent.
-  public boolean isMachineCode() {
-    return rule == FindingType.MACHINE_CODE || rule == FindingType.OTHER_COMPILER;
+  public boolean isUnprovenMachineCode() {
+    return type == FindingType.MACHINE_CODE || type == FindingType.OTHER_COMPILER;
   }
 
   /// Whether it is a library that auditwheel added, and makes the wheel differ.
-  public boolean isBundled() {
-    return concern == FindingCategory.GRAFTED;
+  public boolean isBundledLibrary() {
+    return category == FindingCategory.GRAFTED;
   }
 
   /// Whether all machine code is proven, and nothing makes the wheel differ but bundled libraries.
-  public static boolean isOwnCodeProven(List<VerificationFinding> findings) {
-    return findings.stream().anyMatch(one -> one.concern == FindingCategory.EQUIVALENT)
+  public static boolean isProvenExceptBundledLibraries(List<VerificationFinding> findings) {
+    return findings.stream().anyMatch(finding -> finding.category == FindingCategory.EQUIVALENT)
         && findings.stream()
-            .allMatch(one ->
-                one.isBundled() || one.concern.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0);
+            .allMatch(finding ->
+                finding.isBundledLibrary()
+                    || finding.category.matchLevel().compareTo(WheelMatchLevel.EQUIVALENT) <= 0);
   }
 
-  public List<ArchiveDifference> listings() {
-    return differences.stream().filter(MachineCodeEquivalenceReport::isListing).toList();
+  public List<ArchiveDifference> disassemblyDiffs() {
+    return differences.stream()
+        .filter(MachineCodeEquivalenceReport::isFunctionDisassembly)
+        .toList();
   }
 
   /// What the difference can do. Missing files and harmless differences run nothing.
-  public FileExecutionRisk role() {
-    if (!published || concern.result() == WheelMatchLevel.REPACKED) {
+  public FileExecutionRisk executionRisk() {
+    if (!existsInPublished || category.matchLevel() == WheelMatchLevel.REPACKED) {
       return FileExecutionRisk.DATA;
     }
-    if ((concern == FindingCategory.REQUIREMENTS || concern == FindingCategory.ENTRY_POINTS)
-        && member.matches("PKG-INFO|.*-info/[^/]+")) {
+    if ((category == FindingCategory.REQUIREMENTS || category == FindingCategory.ENTRY_POINTS)
+        && path.matches("PKG-INFO|.*-info/[^/]+")) {
       return FileExecutionRisk.STARTUP;
     }
-    FileExecutionRisk byPlace = FileExecutionRisk.of(member);
-    return byPlace == FileExecutionRisk.DATA
-            && (concern == FindingCategory.REQUIREMENTS
-                || concern == FindingCategory.MACHINE_CODE
-                || rule == FindingType.UNEXPECTED_MACHINE_CODE)
+    FileExecutionRisk riskFromPath = FileExecutionRisk.of(path);
+    return riskFromPath == FileExecutionRisk.DATA
+            && (category == FindingCategory.REQUIREMENTS
+                || category == FindingCategory.MACHINE_CODE
+                || type == FindingType.UNEXPECTED_MACHINE_CODE)
         ? FileExecutionRisk.CODE
-        : byPlace;
+        : riskFromPath;
   }
 
-  private boolean isEmptyFile() {
-    return !expected && identity.filter(file -> file.sha256().equals(NO_BYTES)).isPresent();
+  private boolean isAddedEmptyFile() {
+    return !existsInReference
+        && fingerprint
+            .filter(fileFingerprint -> fileFingerprint.sha256().equals(EMPTY_FILE_SHA256))
+            .isPresent();
   }
 
   /// Whether both sides have the file, with other content.
-  public boolean changesLines() {
-    return rule == FindingType.CHANGED_FILE
-        || rule == FindingType.CHANGED_SINCE_COMMIT
-        || rule == FindingType.CHANGED_SINCE_ACCEPTED
-        || rule == FindingType.INSTALLED_CHANGED
-        || (rule == FindingType.NOT_BUILT_FROM_COMMIT && published && expected);
+  public boolean isModifiedFile() {
+    return type == FindingType.CHANGED_FILE
+        || type == FindingType.CHANGED_SINCE_COMMIT
+        || type == FindingType.CHANGED_SINCE_ACCEPTED
+        || type == FindingType.INSTALLED_CHANGED
+        || (type == FindingType.NOT_BUILT_FROM_COMMIT && existsInPublished && existsInReference);
   }
 
   /// Whether something that is installed differs, beside what `.dist-info` tells.
-  public boolean isInstalled() {
-    return !member.isEmpty() && !isInfo(member);
+  public boolean isFileOutsideDistInfo() {
+    return !path.isEmpty() && !isDistInfoPath(path);
   }
 
   /// Whether a file describes the package, and is none of its own.
-  public static boolean isInfo(String path) {
+  public static boolean isDistInfoPath(String path) {
     return path.matches("[^/]+\\.dist-info/.*");
   }
 
   /// What only one side has, a line each: `-` before what the published wheel has, `+` before what
   /// the expected one has.
-  public static List<String> lines(List<ArchiveDifference> differences) {
-    return differences.stream().flatMap(VerificationFinding::lines).toList();
+  public static List<String> toDiffLines(List<ArchiveDifference> differences) {
+    return differences.stream().flatMap(VerificationFinding::toDiffLines).toList();
   }
 
   /// The first line that only the published wheel has.
-  public static Optional<String> added(List<ArchiveDifference> differences) {
-    return lines(differences).stream()
+  public static Optional<String> findFirstAddedLine(List<ArchiveDifference> differences) {
+    return toDiffLines(differences).stream()
         .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())
         .map(line -> line.substring(1).strip())
         .findFirst();
   }
 
-  private static Stream<String> lines(ArchiveDifference difference) {
-    List<String> within =
+  private static Stream<String> toDiffLines(ArchiveDifference difference) {
+    List<String> changedLines =
         difference.lines().stream()
             .filter(line -> line.matches("(?!---|\\+\\+\\+)[-+].*"))
             .toList();
-    if (!within.isEmpty()) {
-      return within.stream();
+    if (!changedLines.isEmpty()) {
+      return changedLines.stream();
     }
     return difference.kind() == Kind.MEMBER || difference.kind() == Kind.ARCHIVE
         ? Stream.empty()

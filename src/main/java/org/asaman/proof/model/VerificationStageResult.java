@@ -6,7 +6,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// What the check of one link found. Whether that is good enough is for the policy to say.
 public sealed interface VerificationStageResult
     permits WheelToSdistStageResult, SdistToCommitStageResult {
-  VerificationResultLabel word();
+  VerificationResultLabel label();
 
   /// What to look at, in one line.
   String summary();
@@ -18,7 +18,7 @@ public sealed interface VerificationStageResult
     return findings().stream().filter(VerificationFinding::isNote).toList();
   }
 
-  default List<VerificationFinding> withoutNotes() {
-    return findings().stream().filter(one -> !one.isNote()).toList();
+  default List<VerificationFinding> findingsWithoutNotes() {
+    return findings().stream().filter(finding -> !finding.isNote()).toList();
   }
 }

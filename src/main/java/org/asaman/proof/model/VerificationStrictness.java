@@ -12,51 +12,55 @@ public enum VerificationStrictness {
   /// could go around the comparison.
   STRICT(12);
 
-  private final int oldestRules;
+  private final int minRulesVersion;
 
-  VerificationStrictness(int oldestRules) {
-    this.oldestRules = oldestRules;
+  VerificationStrictness(int minRulesVersion) {
+    this.minRulesVersion = minRulesVersion;
   }
 
   /// The result that counts.
-  public WheelMatchLevel result(WheelMatchLevel withoutNotes, boolean noted) {
-    return noted && this != DEFAULT ? WheelMatchLevel.DIFFERS : withoutNotes;
+  public WheelMatchLevel effectiveMatchLevel(WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
+    return hasNotes && this != DEFAULT ? WheelMatchLevel.DIFFERS : levelIgnoringNotes;
   }
 
   /// The same for a whole result. Each note that counts becomes a finding.
-  public WheelVerificationResult apply(WheelVerificationResult found) {
-    WheelVerificationResult counted =
-        this == DEFAULT ? found : found.withFindings(VerificationStrictness::counted);
-    WheelToSdistStageResult outcome = counted.outcome();
-    WheelMatchLevel result = result(outcome.result(), outcome.noted());
-    return result == outcome.result()
-        ? counted
-        : counted.with(
+  public WheelVerificationResult apply(WheelVerificationResult originalResult) {
+    WheelVerificationResult escalatedResult =
+        this == DEFAULT
+            ? originalResult
+            : originalResult.mapFindings(VerificationStrictness::escalateNotes);
+    WheelToSdistStageResult stageResult = escalatedResult.wheelComparison();
+    WheelMatchLevel matchLevel =
+        effectiveMatchLevel(stageResult.matchLevel(), stageResult.passesWithNotes());
+    return matchLevel == stageResult.matchLevel()
+        ? escalatedResult
+        : escalatedResult.withWheelComparison(
             WheelToSdistStageResult.of(
-                result,
-                outcome.findings().isEmpty()
-                    ? outcome.summary()
-                    : ResultAndFindingFormatter.worst(outcome.findings()),
-                outcome.causes(),
-                outcome.remarks(),
-                outcome.findings()));
+                matchLevel,
+                stageResult.findings().isEmpty()
+                    ? stageResult.summary()
+                    : ResultAndFindingFormatter.summarizeWorstFinding(stageResult.findings()),
+                stageResult.causes(),
+                stageResult.remarks(),
+                stageResult.findings()));
   }
 
-  private static List<VerificationFinding> counted(List<VerificationFinding> all) {
-    return all.stream().noneMatch(VerificationFinding::isNote)
-        ? all
-        : all.stream()
-            .map(VerificationFinding::counted)
+  private static List<VerificationFinding> escalateNotes(List<VerificationFinding> findings) {
+    return findings.stream().noneMatch(VerificationFinding::isNote)
+        ? findings
+        : findings.stream()
+            .map(VerificationFinding::escalateNote)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
   }
 
-  public boolean refusesProof(WheelToSdistStageResult outcome) {
-    return this == STRICT && outcome.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+  public boolean rejectsMachineCodeProof(WheelToSdistStageResult stageResult) {
+    return this == STRICT
+        && stageResult.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
   }
 
   /// Whether these rules reported all that counts here.
-  public boolean trusts(int rules) {
-    return rules >= oldestRules;
+  public boolean trustsRulesVersion(int rulesVersion) {
+    return rulesVersion >= minRulesVersion;
   }
 }

@@ -22,39 +22,39 @@ public enum WheelMatchLevel {
 
   /// The one step from the differences of a rebuild to its result: the worst one decides.
   public static WheelMatchLevel ofRebuild(
-      ByteForByteMatchStatus archive, List<VerificationFinding> findings) {
-    WheelMatchLevel worst =
+      ByteForByteMatchStatus byteMatchStatus, List<VerificationFinding> findings) {
+    WheelMatchLevel worstLevel =
         findings.stream()
-            .map(finding -> finding.concern().result())
+            .map(finding -> finding.category().matchLevel())
             .max(Comparator.naturalOrder())
             .orElse(REPACKED);
-    return worst == REPACKED
-            && archive != ByteForByteMatchStatus.NO
+    return worstLevel == REPACKED
+            && byteMatchStatus != ByteForByteMatchStatus.NO
             && findings.stream().noneMatch(VerificationFinding::isNote)
         ? MATCH
-        : worst;
+        : worstLevel;
   }
 
-  public VerificationResultLabel word() {
+  public VerificationResultLabel label() {
     return VerificationResultLabel.valueOf(name());
   }
 
-  public boolean isAsGoodAs(WheelMatchLevel other) {
+  public boolean isAtLeastAsGoodAs(WheelMatchLevel other) {
     return compareTo(other) <= 0;
   }
 
   /// What those get who did not ask for a proof of machine code.
-  public WheelMatchLevel withoutProof() {
+  public WheelMatchLevel withoutMachineCodeProof() {
     return this == EQUIVALENT ? COMPILED : this;
   }
 
-  public static WheelMatchLevel of(VerificationResultLabel word) {
-    return valueOf(word.name());
+  public static WheelMatchLevel fromLabel(VerificationResultLabel label) {
+    return valueOf(label.name());
   }
 
   /// Reads what [#toString] gives.
-  public static WheelMatchLevel of(String word) {
-    return valueOf(word.toUpperCase(Locale.ROOT));
+  public static WheelMatchLevel parse(String label) {
+    return valueOf(label.toUpperCase(Locale.ROOT));
   }
 
   /// As it is shown and written.

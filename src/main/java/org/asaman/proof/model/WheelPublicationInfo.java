@@ -7,22 +7,23 @@ import org.asaman.formats.requirements.Version;
 
 /// What the index says of a wheel, and of the releases before it.
 ///
-/// @param yanked the index's reason, which may be empty
-/// @param earlierSdist of a release without a source distribution: the last one that had one
-/// @param news what it can do that the release before `--since` could not
+/// @param yankReason the index's reason, which may be empty
+/// @param lastVersionWithSdist of a release without a source distribution: the last one that had
+///   one
+/// @param newCapabilities what it can do that the release before `--since` could not
 public record WheelPublicationInfo(
     Status status,
     Optional<WheelPublisherIdentity> publisher,
-    Optional<Instant> uploaded,
-    Optional<String> yanked,
-    Optional<Version> earlierSdist,
-    List<VerificationFinding> news) {
+    Optional<Instant> uploadTime,
+    Optional<String> yankReason,
+    Optional<Version> lastVersionWithSdist,
+    List<VerificationFinding> newCapabilities) {
   public WheelPublicationInfo(
-      Status status, Optional<WheelPublisherIdentity> publisher, Optional<Instant> uploaded) {
-    this(status, publisher, uploaded, Optional.empty(), Optional.empty(), List.of());
+      Status status, Optional<WheelPublisherIdentity> publisher, Optional<Instant> uploadTime) {
+    this(status, publisher, uploadTime, Optional.empty(), Optional.empty(), List.of());
   }
 
-  public static final WheelPublicationInfo NOT_ASKED =
+  public static final WheelPublicationInfo INDEX_NOT_QUERIED =
       new WheelPublicationInfo(Status.NOT_ASKED, Optional.empty(), Optional.empty());
 
   /// Whether the wheel is the file that the index has under its name.
@@ -35,23 +36,27 @@ public record WheelPublicationInfo(
     NOT_ASKED
   }
 
-  public WheelPublicationInfo with(Status other) {
-    return new WheelPublicationInfo(other, publisher, uploaded, yanked, earlierSdist, news);
+  public WheelPublicationInfo withStatus(Status newStatus) {
+    return new WheelPublicationInfo(
+        newStatus, publisher, uploadTime, yankReason, lastVersionWithSdist, newCapabilities);
   }
 
-  public WheelPublicationInfo with(Optional<String> reason, List<VerificationFinding> abilities) {
-    return new WheelPublicationInfo(status, publisher, uploaded, reason, earlierSdist, abilities);
+  public WheelPublicationInfo withYankReasonAndCapabilities(
+      Optional<String> reason, List<VerificationFinding> capabilities) {
+    return new WheelPublicationInfo(
+        status, publisher, uploadTime, reason, lastVersionWithSdist, capabilities);
   }
 
-  public WheelPublicationInfo after(Optional<Version> sdist) {
-    return new WheelPublicationInfo(status, publisher, uploaded, yanked, sdist, news);
+  public WheelPublicationInfo withLastVersionWithSdist(Optional<Version> version) {
+    return new WheelPublicationInfo(
+        status, publisher, uploadTime, yankReason, version, newCapabilities);
   }
 
   /// The remark on a wheel that is not the index's.
   ///
-  /// @param published the SHA-256 of the index's wheel of that name
-  public static String mismatch(Optional<String> published) {
-    return published
+  /// @param publishedSha256 the SHA-256 of the index's wheel of that name
+  public static String formatMismatchMessage(Optional<String> publishedSha256) {
+    return publishedSha256
         .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)
         .orElse("no wheel of this name is published");
   }

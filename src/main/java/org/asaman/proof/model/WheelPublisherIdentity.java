@@ -5,7 +5,7 @@ package org.asaman.proof.model;
 /// @param name such as `GitHub psf/requests`; empty if the index names nobody
 /// @param before who published the release before, if that was somebody else
 public record WheelPublisherIdentity(String name, String before) {
-  public boolean changed() {
+  public boolean hasChanged() {
     return !before.isEmpty();
   }
 

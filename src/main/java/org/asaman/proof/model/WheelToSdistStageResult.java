@@ -10,33 +10,40 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
     permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
   /// A [CheckNotRunResult] for `unknown`, and else a [RebuildCheckResult].
   static WheelToSdistStageResult of(
-      WheelMatchLevel result,
+      WheelMatchLevel matchLevel,
       String summary,
       List<MismatchOrFailureCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
-    return result == WheelMatchLevel.UNKNOWN
+    return matchLevel == WheelMatchLevel.UNKNOWN
         ? new CheckNotRunResult(summary, causes, remarks, findings)
         : new RebuildCheckResult(
-            result, summary, false, passesWithNotes(result, findings), causes, remarks, findings);
+            matchLevel,
+            summary,
+            false,
+            passesWithNotes(matchLevel, findings),
+            causes,
+            remarks,
+            findings);
   }
 
-  static WheelToSdistStageResult of(WheelMatchLevel result, String summary) {
-    return of(result, summary, List.of(), List.of(), List.of());
+  static WheelToSdistStageResult of(WheelMatchLevel matchLevel, String summary) {
+    return of(matchLevel, summary, List.of(), List.of(), List.of());
   }
 
   /// The same, with the summary that follows from the rest.
   static WheelToSdistStageResult of(
       Release release,
-      WheelMatchLevel result,
+      WheelMatchLevel matchLevel,
       List<MismatchOrFailureCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     return of(
-        result,
-        ResultAndFindingFormatter.noted(
-            passesWithNotes(result, findings),
-            ResultAndFindingFormatter.summary(release, result, findings, remarks, causes)),
+        matchLevel,
+        ResultAndFindingFormatter.addNotesPrefix(
+            passesWithNotes(matchLevel, findings),
+            ResultAndFindingFormatter.formatSummary(
+                release, matchLevel, findings, remarks, causes)),
         causes,
         remarks,
         findings);
@@ -45,36 +52,38 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
   /// What the differences of a rebuild come to.
   static WheelToSdistStageResult ofRebuild(
       Release release,
-      ByteForByteMatchStatus archive,
+      ByteForByteMatchStatus byteMatchStatus,
       List<VerificationFinding> findings,
       List<MismatchOrFailureCause> causes,
       List<String> remarks) {
-    WheelMatchLevel result = WheelMatchLevel.ofRebuild(archive, findings);
-    boolean weaker =
-        VerificationFinding.isOwnCodeProven(findings)
+    WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
+    boolean hasRewrittenFunctions =
+        VerificationFinding.isProvenExceptBundledLibraries(findings)
             && findings.stream()
-                .flatMap(one -> one.code().stream())
-                .anyMatch(code -> code.rewritten() > 0);
-    return result == WheelMatchLevel.MATCH && archive == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
-        ? RebuildCheckResult.exceptForTimes(causes, remarks, findings)
+                .flatMap(finding -> finding.machineCodeReport().stream())
+                .anyMatch(report -> report.rewritten() > 0);
+    return matchLevel == WheelMatchLevel.MATCH
+            && byteMatchStatus == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
+        ? RebuildCheckResult.ofMatchExceptTimestamps(causes, remarks, findings)
         : of(
             release,
-            result,
+            matchLevel,
             Stream.concat(
                     causes.stream(),
-                    Stream.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS).filter(_ -> weaker))
+                    Stream.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                        .filter(_ -> hasRewrittenFunctions))
                 .toList(),
             remarks,
             findings);
   }
 
   private static boolean passesWithNotes(
-      WheelMatchLevel result, List<VerificationFinding> findings) {
-    return result.isAsGoodAs(WheelMatchLevel.COMPILED)
+      WheelMatchLevel matchLevel, List<VerificationFinding> findings) {
+    return matchLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
         && findings.stream().anyMatch(VerificationFinding::isNote);
   }
 
-  default boolean noted() {
+  default boolean passesWithNotes() {
     return false;
   }
 
@@ -85,22 +94,22 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
   }
 
   /// What a rebuild gave. Without one, that is unknown.
-  default WheelMatchLevel result() {
+  default WheelMatchLevel matchLevel() {
     return WheelMatchLevel.UNKNOWN;
   }
 
   @Override
-  default VerificationResultLabel word() {
-    return result().word();
+  default VerificationResultLabel label() {
+    return matchLevel().label();
   }
 
   /// Whether it matches only with the published timestamps.
-  default boolean timesCopied() {
+  default boolean timestampsCopied() {
     return false;
   }
 
   /// The same result with other findings.
-  default WheelToSdistStageResult with(List<VerificationFinding> others) {
-    return of(result(), summary(), causes(), remarks(), others);
+  default WheelToSdistStageResult withFindings(List<VerificationFinding> newFindings) {
+    return of(matchLevel(), summary(), causes(), remarks(), newFindings);
   }
 }

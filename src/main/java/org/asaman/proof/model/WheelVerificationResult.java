@@ -13,84 +13,89 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 
 /// All that the checks found out about one wheel.
 ///
-/// @param outcome of the link from the sdist to the wheel
-/// @param source of the link from the commit to the sdist
-/// @param screening the comparison without a build, also where a rebuild took its place as the
+/// @param wheelComparison of the link from the sdist to the wheel
+/// @param commitComparison of the link from the commit to the sdist
+/// @param quickCheck the comparison without a build, also where a rebuild took its place as the
 ///   outcome
-/// @param listedAt the line of the lock or requirements file that asks for it
+/// @param requirementLocation the line of the lock or requirements file that asks for it
 public record WheelVerificationResult(
     DistributionFileId artifact,
-    WheelToSdistStageResult outcome,
-    SdistToCommitStageResult source,
-    Optional<QuickCheckResult> screening,
-    LocalRebuildSummary attempt,
+    WheelToSdistStageResult wheelComparison,
+    SdistToCommitStageResult commitComparison,
+    Optional<QuickCheckResult> quickCheck,
+    LocalRebuildSummary localRebuild,
     WheelPublicationInfo publication,
     Optional<TrustedBuilderVotes> votes,
-    Optional<LineLocation> listedAt) {
+    Optional<LineLocation> requirementLocation) {
   public static WheelVerificationResult of(
-      DistributionFileId artifact, WheelToSdistStageResult outcome) {
+      DistributionFileId artifact, WheelToSdistStageResult wheelComparison) {
     return new WheelVerificationResult(
         artifact,
-        outcome,
+        wheelComparison,
         new CheckNotRunResult(""),
-        outcome instanceof QuickCheckResult screened ? Optional.of(screened) : Optional.empty(),
+        wheelComparison instanceof QuickCheckResult quickResult
+            ? Optional.of(quickResult)
+            : Optional.empty(),
         LocalRebuildSummary.NONE,
-        WheelPublicationInfo.NOT_ASKED,
+        WheelPublicationInfo.INDEX_NOT_QUERIED,
         Optional.empty(),
         Optional.empty());
   }
 
-  public static WheelVerificationResult unknown(DistributionFileId artifact, String why) {
-    return of(artifact, new CheckNotRunResult(why));
+  public static WheelVerificationResult unknown(DistributionFileId artifact, String reason) {
+    return of(artifact, new CheckNotRunResult(reason));
   }
 
   /// The result of a dependency from a repository, a URL or a path.
-  public static WheelVerificationResult directReference(
-      ProjectName name, Optional<Version> version, DependencyUrlOrPath whence) {
-    List<String> address = whence.baseUrl().isEmpty() ? List.of() : List.of(whence.baseUrl());
+  public static WheelVerificationResult ofDirectReference(
+      ProjectName name, Optional<Version> version, DependencyUrlOrPath dependencyLocation) {
+    List<String> urls =
+        dependencyLocation.baseUrl().isEmpty() ? List.of() : List.of(dependencyLocation.baseUrl());
     return of(
         DistributionFileId.of(name, version),
         new CheckNotRunResult(
             "does not come from an index",
             List.of(MismatchOrFailureCause.DIRECT_REFERENCE),
-            address,
+            urls,
             List.of()));
   }
 
-  public WheelMatchLevel result() {
-    return outcome.result();
+  public WheelMatchLevel matchLevel() {
+    return wheelComparison.matchLevel();
   }
 
   public String summary() {
-    return outcome.summary();
+    return wheelComparison.summary();
   }
 
   /// Such as `six 1.16.0`.
-  public String subject() {
-    return artifact.subject();
+  public String displayName() {
+    return artifact.displayName();
   }
 
-  public boolean has(MismatchOrFailureCause cause) {
-    return outcome.causes().contains(cause);
+  public boolean hasCause(MismatchOrFailureCause cause) {
+    return wheelComparison.causes().contains(cause);
   }
 
-  public Optional<GitRepositoryCheckResult> repository() {
-    return source instanceof GitRepositoryCheckResult compared
-        ? Optional.of(compared)
+  public Optional<GitRepositoryCheckResult> repositoryCheck() {
+    return commitComparison instanceof GitRepositoryCheckResult repositoryResult
+        ? Optional.of(repositoryResult)
         : Optional.empty();
   }
 
   /// The outcome whose findings count for the wheel: that of the screen, if no rebuild could be
   /// compared.
-  public WheelToSdistStageResult deepestCheck() {
-    return outcome instanceof CheckNotRunResult && screening.isPresent()
-        ? screening.get()
-        : outcome;
+  public WheelToSdistStageResult effectiveWheelComparison() {
+    return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
+        ? quickCheck.get()
+        : wheelComparison;
   }
 
   /// The notes of both links.
   public List<VerificationFinding> notes() {
-    return Stream.concat(deepestCheck().notes().stream(), source.notes().stream()).toList();
+    return Stream.concat(
+            effectiveWheelComparison().notes().stream(), commitComparison.notes().stream())
+        .toList();
   }
 
   /// Whether it is not the published file, or was changed after installation.
@@ -100,103 +105,159 @@ public record WheelVerificationResult(
 
   /// Whether this very wheel was compared with a commit, for lack of an sdist.
   public boolean isComparedWithCommit() {
-    return outcome instanceof CheckNotRunResult
+    return wheelComparison instanceof CheckNotRunResult
         && !isAltered()
-        && repository()
-            .flatMap(GitRepositoryCheckResult::compared)
+        && repositoryCheck()
+            .flatMap(GitRepositoryCheckResult::comparedFile)
             .filter(file -> file.sha256().equals(artifact.sha256()))
             .isPresent();
   }
 
   /// What those get who did not ask for a proof of machine code.
-  public WheelVerificationResult withoutProof() {
-    if (result() != WheelMatchLevel.EQUIVALENT) {
+  public WheelVerificationResult withoutMachineCodeProof() {
+    if (matchLevel() != WheelMatchLevel.EQUIVALENT) {
       return this;
     }
     String summary =
-        ResultAndFindingFormatter.noted(outcome.noted(), ResultAndFindingFormatter.OTHER_COMPILER);
+        ResultAndFindingFormatter.addNotesPrefix(
+            wheelComparison.passesWithNotes(), ResultAndFindingFormatter.OTHER_COMPILER_SUMMARY);
     List<VerificationFinding> findings =
-        outcome.findings().stream().map(VerificationFinding::withoutProof).toList();
-    return with(
+        wheelComparison.findings().stream()
+            .map(VerificationFinding::withoutMachineCodeProof)
+            .toList();
+    return withWheelComparison(
         new RebuildCheckResult(
             WheelMatchLevel.COMPILED,
             summary,
             false,
-            outcome.noted(),
-            outcome.causes().stream()
+            wheelComparison.passesWithNotes(),
+            wheelComparison.causes().stream()
                 .filter(cause -> cause != MismatchOrFailureCause.OTHER_INSTRUCTIONS)
                 .toList(),
-            outcome.remarks(),
+            wheelComparison.remarks(),
             findings));
   }
 
   /// Changes the findings of every check.
-  public WheelVerificationResult withFindings(UnaryOperator<List<VerificationFinding>> change) {
-    return with(outcome.with(change.apply(outcome.findings())))
-        .withScreening(screening.map(one -> one.with(change.apply(one.findings()))))
-        .withSource(
-            source instanceof GitRepositoryCheckResult one
-                ? one.with(change.apply(one.findings()))
-                : source);
+  public WheelVerificationResult mapFindings(UnaryOperator<List<VerificationFinding>> mapper) {
+    return withWheelComparison(
+            wheelComparison.withFindings(mapper.apply(wheelComparison.findings())))
+        .withQuickCheck(
+            quickCheck.map(
+                quickResult -> quickResult.withFindings(mapper.apply(quickResult.findings()))))
+        .withCommitComparison(
+            commitComparison instanceof GitRepositoryCheckResult repositoryResult
+                ? repositoryResult.withFindings(mapper.apply(repositoryResult.findings()))
+                : commitComparison);
   }
 
   /// Adds the votes of others, and the rebuild here as one more.
-  public WheelVerificationResult countedWith(TrustedBuilderVotes others) {
-    return with(others.with(result(), summary()));
+  public WheelVerificationResult withVotesIncludingLocal(TrustedBuilderVotes builderVotes) {
+    return withVotes(builderVotes.withLocalVote(matchLevel(), summary()));
   }
 
-  public WheelVerificationResult with(WheelPublicationInfo.Status status) {
-    return with(publication.with(status));
+  public WheelVerificationResult withPublicationStatus(WheelPublicationInfo.Status status) {
+    return withPublication(publication.withStatus(status));
   }
 
-  public WheelVerificationResult with(WheelToSdistStageResult other) {
+  public WheelVerificationResult withWheelComparison(WheelToSdistStageResult newComparison) {
     return new WheelVerificationResult(
-        artifact, other, source, screening, attempt, publication, votes, listedAt);
+        artifact,
+        newComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
   }
 
-  public WheelVerificationResult with(LocalRebuildSummary other) {
+  public WheelVerificationResult withLocalRebuild(LocalRebuildSummary newRebuild) {
     return new WheelVerificationResult(
-        artifact, outcome, source, screening, other, publication, votes, listedAt);
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        newRebuild,
+        publication,
+        votes,
+        requirementLocation);
   }
 
-  public WheelVerificationResult with(WheelPublicationInfo other) {
+  public WheelVerificationResult withPublication(WheelPublicationInfo newPublication) {
     return new WheelVerificationResult(
-        artifact, outcome, source, screening, attempt, other, votes, listedAt);
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        newPublication,
+        votes,
+        requirementLocation);
   }
 
-  public WheelVerificationResult with(TrustedBuilderVotes other) {
+  public WheelVerificationResult withVotes(TrustedBuilderVotes newVotes) {
     return new WheelVerificationResult(
-        artifact, outcome, source, screening, attempt, publication, Optional.of(other), listedAt);
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        Optional.of(newVotes),
+        requirementLocation);
   }
 
-  public WheelVerificationResult withSource(SdistToCommitStageResult other) {
+  public WheelVerificationResult withCommitComparison(SdistToCommitStageResult newComparison) {
     return new WheelVerificationResult(
-        artifact, outcome, other, screening, attempt, publication, votes, listedAt);
+        artifact,
+        wheelComparison,
+        newComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
   }
 
-  public WheelVerificationResult withScreening(Optional<QuickCheckResult> other) {
+  public WheelVerificationResult withQuickCheck(Optional<QuickCheckResult> newQuickCheck) {
     return new WheelVerificationResult(
-        artifact, outcome, source, other, attempt, publication, votes, listedAt);
+        artifact,
+        wheelComparison,
+        commitComparison,
+        newQuickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
   }
 
-  public WheelVerificationResult at(Optional<LineLocation> other) {
+  public WheelVerificationResult withRequirementLocation(Optional<LineLocation> location) {
     return new WheelVerificationResult(
-        artifact, outcome, source, screening, attempt, publication, votes, other);
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        location);
   }
 
   /// Whether it is among the user's own wheels, and their files say this much of it.
-  public boolean hasInputs(UsedRebuildInputs.Kind kind) {
-    return attempt.inputs().filter(used -> used.kind() == kind).isPresent();
+  public boolean hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage kind) {
+    return localRebuild.inputs().filter(inputs -> inputs.kind() == kind).isPresent();
   }
 
   /// The result of a generated file that contradicts the plan of a synced project. Nothing can let
   /// it pass.
-  public static WheelVerificationResult notInPlan(DistributionFileId file, String why) {
+  public static WheelVerificationResult ofSyncOutputMismatch(
+      DistributionFileId file, String reason) {
     return of(
         file,
         WheelToSdistStageResult.of(
             file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
-            why,
+            reason,
             List.of(MismatchOrFailureCause.NOT_IN_PLAN),
             List.of(),
             List.of()));

@@ -23,99 +23,113 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// What `--accept` adds to the project's decisions, and what it drops.
 public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
   /// The run as a machine with an empty cache would fail too: an earlier rebuild hides nothing.
-  public VerificationRunResult withoutCache() {
-    return policy.decide(
+  public VerificationRunResult evaluateAsIfUncached() {
+    return policy.evaluate(
         run.results().stream()
             .flatMap(wheel ->
-                run.coverage().quick()
-                        && wheel.outcome() instanceof RebuildCheckResult
+                run.coverage().isQuickCheck()
+                        && wheel.wheelComparison() instanceof RebuildCheckResult
                         && wheel.votes().isEmpty()
                         && !wheel.isAltered()
-                    ? atEachDepth(wheel)
+                    ? includeQuickCheckResult(wheel)
                     : Stream.of(wheel))
             .toList(),
         VerificationCoverage.NONE);
   }
 
   /// The objections to these wheels that can be accepted, each once.
-  public static List<PolicyViolation> open(List<WheelWithPolicyDecisions> entries) {
-    Set<List<?>> seen = new HashSet<>();
-    return entries.stream()
+  public static List<PolicyViolation> findUnacceptedViolations(
+      List<WheelWithPolicyDecisions> wheels) {
+    Set<List<?>> seenKeys = new HashSet<>();
+    return wheels.stream()
         .flatMap(WheelWithPolicyDecisions::decisions)
-        .flatMap(decision -> decision.review().open().stream())
-        .filter(one ->
-            seen.add(
+        .flatMap(decision -> decision.violations().unacceptedViolations().stream())
+        .filter(violation ->
+            seenKeys.add(
                 List.of(
-                    one.subject(), one.check().appliesTo(Check.QUICK) ? Check.QUICK : one.check())))
+                    violation.subject(),
+                    violation.check().appliesTo(Check.QUICK) ? Check.QUICK : violation.check())))
         .toList();
   }
 
   /// The decisions that no longer apply. The run must have seen all that one could be about.
   ///
-  /// @param elsewhere whether an input that the run did not read may install a package
-  public Set<AcceptedFinding> obsolete(Predicate<ProjectName> elsewhere) {
-    Map<String, List<WheelVerificationResult>> wheels =
-        run.results().stream().collect(Collectors.groupingBy(wheel -> wheel.artifact().project()));
-    Set<String> leftOut =
-        run.coverage().leftOut().stream()
-            .map(VerificationCoverage.LeftOut::project)
+  /// @param mayBeRequiredElsewhere whether an input that the run did not read may install a package
+  public Set<AcceptedFinding> findObsoleteAcceptedFindings(
+      Predicate<ProjectName> mayBeRequiredElsewhere) {
+    Map<String, List<WheelVerificationResult>> wheelsByPackage =
+        run.results().stream()
+            .collect(Collectors.groupingBy(wheel -> wheel.artifact().normalizedName()));
+    Set<String> skippedPackages =
+        run.coverage().skippedItems().stream()
+            .map(VerificationCoverage.SkippedItem::normalizedName)
             .collect(Collectors.toSet());
-    Set<AcceptedFinding> used =
-        run.results().stream().flatMap(this::used).collect(Collectors.toSet());
+    Set<AcceptedFinding> usedFindings =
+        run.results().stream()
+            .flatMap(this::findNeededAcceptedFindings)
+            .collect(Collectors.toSet());
     return policy.config().acceptedFindings().stream()
-        .filter(one ->
-            !used.contains(one)
-                && !leftOut.contains(one.name().value())
-                && !elsewhere.test(one.name()))
-        .filter(one ->
-            wheels.getOrDefault(one.name().value(), List.of()).stream()
-                .allMatch(wheel -> hasRun(one, wheel)))
+        .filter(acceptedFinding ->
+            !usedFindings.contains(acceptedFinding)
+                && !skippedPackages.contains(acceptedFinding.name().value())
+                && !mayBeRequiredElsewhere.test(acceptedFinding.name()))
+        .filter(acceptedFinding ->
+            wheelsByPackage.getOrDefault(acceptedFinding.name().value(), List.of()).stream()
+                .allMatch(wheel -> hasRelevantCheckRun(acceptedFinding, wheel)))
         .collect(Collectors.toSet());
   }
 
   /// Those that the strictest run of any depth would need for this wheel.
-  private Stream<AcceptedFinding> used(WheelVerificationResult result) {
+  private Stream<AcceptedFinding> findNeededAcceptedFindings(WheelVerificationResult result) {
     WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
-    List<PolicyViolation> all = new ArrayList<>(PolicyViolation.ofUpdate(wheel));
-    wheel.repository().map(PolicyViolation::ofRepository).ifPresent(all::addAll);
-    for (WheelMatchLevel require : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {
-      atEachDepth(wheel)
-          .forEach(one ->
-              all.addAll(PolicyViolation.ofWheel(one, require, VerificationStrictness.STRICT)));
+    List<PolicyViolation> violations = new ArrayList<>(PolicyViolation.findUpdateViolations(wheel));
+    wheel
+        .repositoryCheck()
+        .map(PolicyViolation::findRepositoryViolations)
+        .ifPresent(violations::addAll);
+    for (WheelMatchLevel requiredLevel : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {
+      includeQuickCheckResult(wheel)
+          .forEach(checkResult ->
+              violations.addAll(
+                  PolicyViolation.findWheelViolations(
+                      checkResult, requiredLevel, VerificationStrictness.STRICT)));
     }
-    return OpenAndAcceptedViolations.of(wheel, all, policy.config().acceptedFindings())
-        .accepted()
+    return ViolationsByAcceptance.partition(wheel, violations, policy.config().acceptedFindings())
+        .acceptedViolations()
         .values()
         .stream();
   }
 
-  private static Stream<WheelVerificationResult> atEachDepth(WheelVerificationResult wheel) {
-    return Stream.concat(Stream.of(wheel), wheel.screening().map(wheel::with).stream());
+  private static Stream<WheelVerificationResult> includeQuickCheckResult(
+      WheelVerificationResult wheel) {
+    return Stream.concat(
+        Stream.of(wheel), wheel.quickCheck().map(wheel::withWheelComparison).stream());
   }
 
-  private boolean hasRun(AcceptedFinding decision, WheelVerificationResult wheel) {
+  private boolean hasRelevantCheckRun(
+      AcceptedFinding acceptedFinding, WheelVerificationResult wheel) {
     return !wheel.isAltered()
-        && switch (decision.check()) {
+        && switch (acceptedFinding.check()) {
           case QUICK ->
-              wheel.screening().isPresent()
-                  || (decision.subject() instanceof AcceptedFinding.Cause
+              wheel.quickCheck().isPresent()
+                  || (acceptedFinding.subject() instanceof AcceptedFinding.Cause
                       && Stream.of(
                               MismatchOrFailureCause.NO_SDIST,
                               MismatchOrFailureCause.DIRECT_REFERENCE)
-                          .anyMatch(wheel::has));
+                          .anyMatch(wheel::hasCause));
           case REBUILD ->
-              !run.coverage().quick()
-                  && wheel.result() != WheelMatchLevel.UNKNOWN
-                  && wheel.votes().map(TrustedBuilderVotes::fromHere).orElse(true);
+              !run.coverage().isQuickCheck()
+                  && wheel.matchLevel() != WheelMatchLevel.UNKNOWN
+                  && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true);
           // A build of the commit may explain what a quick run still needs the decision for.
           case REPOSITORY ->
-              run.coverage().quick()
+              run.coverage().isQuickCheck()
                   && wheel
-                      .repository()
-                      .filter(outcome -> outcome.obstacles().isEmpty())
+                      .repositoryCheck()
+                      .filter(repositoryResult -> repositoryResult.problems().isEmpty())
                       .isPresent();
           case UPDATE ->
-              !WheelName.tryParse(decision.seenIn())
+              !WheelName.tryParse(acceptedFinding.seenIn())
                   .map(WheelName::release)
                   .equals(wheel.artifact().release());
         };

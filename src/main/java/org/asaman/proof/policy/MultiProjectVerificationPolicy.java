@@ -13,58 +13,67 @@ import org.asaman.proof.model.WheelVerificationResult;
 /// The projects of one run. They share a policy, but each has its own accepted findings. A wheel
 /// must pass in every project that installs it.
 ///
-/// @param all the first also decides on what no project lists
+/// @param projects the first also decides on what no project lists
 public record MultiProjectVerificationPolicy(
-    VerificationPolicy policy, List<MultiProjectVerificationPolicy.Own> all) {
+    VerificationPolicy policy,
+    List<MultiProjectVerificationPolicy.ProjectAcceptedFindings> projects) {
   /// One project.
   ///
   /// @param file holds its decisions
-  /// @param elsewhere whether an input that the run did not read may install a package
-  public record Own(
+  /// @param mayBeRequiredElsewhere whether an input that the run did not read may install a package
+  public record ProjectAcceptedFindings(
       Path file,
-      List<AcceptedFinding> accepted,
-      Predicate<DistributionFileId> lists,
-      Predicate<ProjectName> elsewhere) {}
+      List<AcceptedFinding> acceptedFindings,
+      Predicate<DistributionFileId> listsDistribution,
+      Predicate<ProjectName> mayBeRequiredElsewhere) {}
 
   /// The policy for the checks themselves. It has only the decisions that all projects share.
-  public VerificationPolicy shared() {
-    List<AcceptedFinding> common = new ArrayList<>(all.getFirst().accepted());
-    all.forEach(project -> common.retainAll(Set.copyOf(project.accepted())));
-    return new VerificationPolicy(policy.require(), policy.config().withAcceptedFindings(common));
+  public VerificationPolicy sharedPolicy() {
+    List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
+    projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
+    return new VerificationPolicy(
+        policy.requiredLevel(), policy.config().withAcceptedFindings(commonFindings));
   }
 
-  public VerificationRunResult decide(VerificationRunResult run) {
+  public VerificationRunResult evaluate(VerificationRunResult run) {
     return new VerificationRunResult(
-        run.results().stream().map(this::decide).toList(), run.coverage());
+        run.results().stream().map(this::evaluate).toList(), run.coverage());
   }
 
-  private WheelWithPolicyDecisions decide(WheelVerificationResult wheel) {
-    List<WheelWithPolicyDecisions> decided =
-        owners(wheel).stream().map(project -> policyOf(project).decide(wheel)).toList();
-    return decided.stream()
+  private WheelWithPolicyDecisions evaluate(WheelVerificationResult wheel) {
+    List<WheelWithPolicyDecisions> projectDecisions =
+        findProjectsUsing(wheel).stream()
+            .map(project -> policyFor(project).evaluate(wheel))
+            .toList();
+    return projectDecisions.stream()
         .filter(WheelWithPolicyDecisions::fails)
         .findFirst()
-        .orElse(decided.getFirst());
+        .orElse(projectDecisions.getFirst());
   }
 
   /// The part of a run that one project decides on.
-  public AcceptedFindingsUpdatePlanner partOf(Own project, VerificationRunResult run) {
-    VerificationPolicy own = policyOf(project);
+  public AcceptedFindingsUpdatePlanner createUpdatePlanner(
+      ProjectAcceptedFindings project, VerificationRunResult run) {
+    VerificationPolicy projectPolicy = policyFor(project);
     return new AcceptedFindingsUpdatePlanner(
-        own,
-        own.decide(
-            run.results().stream().filter(wheel -> owners(wheel).contains(project)).toList(),
+        projectPolicy,
+        projectPolicy.evaluate(
+            run.results().stream()
+                .filter(wheel -> findProjectsUsing(wheel).contains(project))
+                .toList(),
             run.coverage()));
   }
 
-  private List<Own> owners(WheelVerificationResult wheel) {
-    List<Own> listing =
-        all.stream().filter(project -> project.lists().test(wheel.artifact())).toList();
-    return listing.isEmpty() ? List.of(all.getFirst()) : listing;
+  private List<ProjectAcceptedFindings> findProjectsUsing(WheelVerificationResult wheel) {
+    List<ProjectAcceptedFindings> matchingProjects =
+        projects.stream()
+            .filter(project -> project.listsDistribution().test(wheel.artifact()))
+            .toList();
+    return matchingProjects.isEmpty() ? List.of(projects.getFirst()) : matchingProjects;
   }
 
-  private VerificationPolicy policyOf(Own project) {
+  private VerificationPolicy policyFor(ProjectAcceptedFindings project) {
     return new VerificationPolicy(
-        policy.require(), policy.config().withAcceptedFindings(project.accepted()));
+        policy.requiredLevel(), policy.config().withAcceptedFindings(project.acceptedFindings()));
   }
 }

@@ -16,9 +16,9 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// An exception in the settings that no longer applies. Being unused is not enough: a run may leave
 /// a wheel out, or check it in another way.
-public record ObsoleteAllowEntry(VerificationConfig.AllowEntry exception, Why why) {
+public record ObsoleteAllowEntry(VerificationConfig.AllowEntry allowEntry, ObsoleteReason reason) {
   /// What shows that the exception is out of date.
-  public enum Why {
+  public enum ObsoleteReason {
     OTHER_RESULT,
     OTHER_VERSION,
     REMOVED
@@ -26,85 +26,95 @@ public record ObsoleteAllowEntry(VerificationConfig.AllowEntry exception, Why wh
 
   /// Finds them all.
   ///
-  /// @param inputs the lock and requirements files of the run
-  public static List<ObsoleteAllowEntry> in(
-      VerificationConfig config, VerificationRunResult run, List<Path> inputs) {
-    List<VerificationConfig.AllowEntry> used = run.exceptions();
+  /// @param inputFiles the lock and requirements files of the run
+  public static List<ObsoleteAllowEntry> findAll(
+      VerificationConfig config, VerificationRunResult run, List<Path> inputFiles) {
+    List<VerificationConfig.AllowEntry> usedEntries = run.usedAllowEntries();
     return config.allow().stream()
-        .filter(exception -> !used.contains(exception))
-        .flatMap(exception -> of(exception, run, inputs).stream())
+        .filter(allowEntry -> !usedEntries.contains(allowEntry))
+        .flatMap(allowEntry -> checkUnusedEntry(allowEntry, run, inputFiles).stream())
         .toList();
   }
 
-  static Optional<ObsoleteAllowEntry> of(
-      VerificationConfig.AllowEntry unused, VerificationRunResult run, List<Path> inputs) {
-    List<WheelVerificationResult> ofPackage =
+  static Optional<ObsoleteAllowEntry> checkUnusedEntry(
+      VerificationConfig.AllowEntry unusedEntry, VerificationRunResult run, List<Path> inputFiles) {
+    List<WheelVerificationResult> packageWheels =
         run.results().stream()
-            .filter(wheel -> wheel.artifact().project().equals(unused.name().value()))
+            .filter(wheel -> wheel.artifact().normalizedName().equals(unusedEntry.name().value()))
             .toList();
-    List<WheelVerificationResult> ofRelease =
-        ofPackage.stream()
+    List<WheelVerificationResult> releaseWheels =
+        packageWheels.stream()
             .filter(wheel ->
-                wheel.artifact().release().map(release -> names(unused, release)).orElse(true))
+                wheel
+                    .artifact()
+                    .release()
+                    .map(release -> matchesRelease(unusedEntry, release))
+                    .orElse(true))
             .toList();
-    boolean leftOut = run.coverage().leftOut().stream().anyMatch(one -> mayCover(unused, one));
-    if (!ofRelease.isEmpty()) {
-      List<WheelVerificationResult> covered =
-          ofRelease.stream()
-              .filter(wheel -> unused.sha256().map(wheel.artifact().sha256()::equals).orElse(true))
+    boolean mayCoverSkippedItem =
+        run.coverage().skippedItems().stream()
+            .anyMatch(skippedItem -> mayCover(unusedEntry, skippedItem));
+    if (!releaseWheels.isEmpty()) {
+      List<WheelVerificationResult> coveredWheels =
+          releaseWheels.stream()
+              .filter(
+                  wheel -> unusedEntry.sha256().map(wheel.artifact().sha256()::equals).orElse(true))
               .toList();
-      boolean allSeen = !covered.isEmpty() && (unused.sha256().isPresent() || !leftOut);
-      return allSeen && covered.stream().allMatch(wheel -> contradicts(wheel, unused))
-          ? Optional.of(new ObsoleteAllowEntry(unused, Why.OTHER_RESULT))
+      boolean allWheelsChecked =
+          !coveredWheels.isEmpty() && (unusedEntry.sha256().isPresent() || !mayCoverSkippedItem);
+      return allWheelsChecked
+              && coveredWheels.stream().allMatch(wheel -> hasDifferentResult(wheel, unusedEntry))
+          ? Optional.of(new ObsoleteAllowEntry(unusedEntry, ObsoleteReason.OTHER_RESULT))
           : Optional.empty();
     }
-    if (leftOut || inputs.isEmpty()) {
+    if (mayCoverSkippedItem || inputFiles.isEmpty()) {
       return Optional.empty();
     }
-    if (!ofPackage.isEmpty()) {
-      return Optional.of(new ObsoleteAllowEntry(unused, Why.OTHER_VERSION));
+    if (!packageWheels.isEmpty()) {
+      return Optional.of(new ObsoleteAllowEntry(unusedEntry, ObsoleteReason.OTHER_VERSION));
     }
     // A requirements file may be one of several that share the settings.
-    return inputs.stream().anyMatch(file -> PackageManager.ofLockName(file).isPresent())
-        ? Optional.of(new ObsoleteAllowEntry(unused, Why.REMOVED))
+    return inputFiles.stream().anyMatch(file -> PackageManager.ofLockName(file).isPresent())
+        ? Optional.of(new ObsoleteAllowEntry(unusedEntry, ObsoleteReason.REMOVED))
         : Optional.empty();
   }
 
-  private static boolean names(VerificationConfig.AllowEntry exception, Release release) {
-    return release.name().equals(exception.name())
-        && exception.version().map(release.version()::equals).orElse(true);
+  private static boolean matchesRelease(VerificationConfig.AllowEntry allowEntry, Release release) {
+    return release.name().equals(allowEntry.name())
+        && allowEntry.version().map(release.version()::equals).orElse(true);
   }
 
   private static boolean mayCover(
-      VerificationConfig.AllowEntry exception, VerificationCoverage.LeftOut leftOut) {
+      VerificationConfig.AllowEntry allowEntry, VerificationCoverage.SkippedItem skippedItem) {
     try {
-      return names(exception, WheelName.parse(leftOut.name()).release());
+      return matchesRelease(allowEntry, WheelName.parse(skippedItem.name()).release());
     } catch (IllegalArgumentException _) {
-      return ProjectName.normalize(leftOut.name().replaceFirst("[^\\w.-].*", ""))
-          .equals(exception.name().value());
+      return ProjectName.normalize(skippedItem.name().replaceFirst("[^\\w.-].*", ""))
+          .equals(allowEntry.name().value());
     }
   }
 
   /// Whether the check that the exception is for ran, and gave another result.
-  private static boolean contradicts(
-      WheelVerificationResult wheel, VerificationConfig.AllowEntry exception) {
+  private static boolean hasDifferentResult(
+      WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
     // A strict run still needs the exception.
     if (!wheel.notes().isEmpty()) {
       return false;
     }
-    boolean unexplained = wheel.screening().filter(one -> !one.isTraced()).isPresent();
+    boolean quickCheckFailed =
+        wheel.quickCheck().filter(quickCheck -> !quickCheck.isExplainedBySdist()).isPresent();
     // A build may explain what a quick run still needs the exception for.
-    return switch (exception.result()) {
+    return switch (allowEntry.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
-          wheel.outcome() instanceof QuickCheckResult
-              && wheel.source().word() == VerificationResultLabel.REPOSITORY_VERIFIED;
-      case UNEXPLAINED -> wheel.screening().isPresent() && !unexplained;
+          wheel.wheelComparison() instanceof QuickCheckResult
+              && wheel.commitComparison().label() == VerificationResultLabel.REPOSITORY_VERIFIED;
+      case UNEXPLAINED -> wheel.quickCheck().isPresent() && !quickCheckFailed;
       case TRACED -> false;
       default ->
-          !(exception.result() == VerificationResultLabel.DIFFERS && unexplained)
+          !(allowEntry.result() == VerificationResultLabel.DIFFERS && quickCheckFailed)
               && !wheel.isAltered()
-              && wheel.outcome() instanceof RebuildCheckResult rebuild
-              && rebuild.word() != exception.result();
+              && wheel.wheelComparison() instanceof RebuildCheckResult rebuild
+              && rebuild.label() != allowEntry.result();
     };
   }
 }

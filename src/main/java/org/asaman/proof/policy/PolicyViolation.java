@@ -18,7 +18,7 @@ import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.model.FindingFingerprint;
 import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.QuickCheckResult;
 import org.asaman.proof.model.RebuildCheckResult;
@@ -31,165 +31,187 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// One reason why a wheel fails, as a user can accept it.
 ///
-/// @param seenIn the wheel or source distribution that has it
+/// @param distributionFilename the wheel or source distribution that has it
 /// @param finding empty for a cause
 public record PolicyViolation(
     Check check,
     AcceptedFinding.Subject subject,
-    String seenIn,
+    String distributionFilename,
     Optional<VerificationFinding> finding) {
 
   /// These say nothing against a release's files, so a decision holds for later releases too.
-  private static final Set<Reason> OF_PACKAGE =
-      Set.of(Reason.NO_REPOSITORY, Reason.HOST_NOT_ALLOWED, Reason.TOO_LARGE, Reason.GENERATED);
+  private static final Set<ProblemReason> PACKAGE_WIDE_REASONS =
+      Set.of(
+          ProblemReason.NO_REPOSITORY,
+          ProblemReason.HOST_NOT_ALLOWED,
+          ProblemReason.TOO_LARGE,
+          ProblemReason.GENERATED);
 
   /// What keeps a wheel from the required result. The caller knows whether it may be accepted.
-  static List<PolicyViolation> ofWheel(
-      WheelVerificationResult wheel, WheelMatchLevel require, VerificationStrictness strictness) {
+  static List<PolicyViolation> findWheelViolations(
+      WheelVerificationResult wheel,
+      WheelMatchLevel requiredLevel,
+      VerificationStrictness strictness) {
     String filename = wheel.artifact().filename();
     String sha256 = wheel.artifact().sha256();
-    WheelToSdistStageResult outcome = wheel.outcome();
-    Check check = outcome instanceof RebuildCheckResult ? Check.REBUILD : Check.QUICK;
-    List<PolicyViolation> all = new ArrayList<>();
-    wheel.deepestCheck().findings().stream()
-        .filter(VerificationFinding::differs)
-        .forEach(finding -> all.add(of(check, finding, filename, sha256)));
+    WheelToSdistStageResult comparison = wheel.wheelComparison();
+    Check check = comparison instanceof RebuildCheckResult ? Check.REBUILD : Check.QUICK;
+    List<PolicyViolation> violations = new ArrayList<>();
+    wheel.effectiveWheelComparison().findings().stream()
+        .filter(VerificationFinding::isMismatch)
+        .forEach(finding -> violations.add(fromFinding(check, finding, filename, sha256)));
 
     // With all those files accepted, the wheel may still not be good enough.
-    if (wheel.has(MismatchOrFailureCause.DIRECT_REFERENCE)) {
-      String address = String.join(" ", outcome.remarks());
-      all.add(cause(Check.QUICK, MismatchOrFailureCause.DIRECT_REFERENCE, address, "", ""));
-    } else if (wheel.has(MismatchOrFailureCause.NO_SDIST)) {
-      all.add(cause(Check.QUICK, MismatchOrFailureCause.NO_SDIST, "", "", filename));
-    } else if (!withoutFiles(outcome).isAsGoodAs(require)) {
-      all.add(
-          switch (outcome) {
+    if (wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)) {
+      String url = String.join(" ", comparison.remarks());
+      violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.DIRECT_REFERENCE, url, "", ""));
+    } else if (wheel.hasCause(MismatchOrFailureCause.NO_SDIST)) {
+      violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.NO_SDIST, "", "", filename));
+    } else if (!matchLevelIgnoringMismatches(comparison).isAtLeastAsGoodAs(requiredLevel)) {
+      violations.add(
+          switch (comparison) {
             case QuickCheckResult _ ->
-                cause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
-            case CheckNotRunResult _ when !outcome.causes().isEmpty() ->
-                cause(Check.REBUILD, outcome.causes().getFirst(), "", sha256, filename);
+                fromCause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
+            case CheckNotRunResult _ when !comparison.causes().isEmpty() ->
+                fromCause(Check.REBUILD, comparison.causes().getFirst(), "", sha256, filename);
             case CheckNotRunResult _, RebuildCheckResult _ ->
-                cause(Check.REBUILD, withoutFiles(outcome), "", sha256, filename);
+                fromCause(
+                    Check.REBUILD, matchLevelIgnoringMismatches(comparison), "", sha256, filename);
           });
     }
-    if (strictness.refusesProof(outcome)) {
-      all.add(
-          cause(Check.REBUILD, MismatchOrFailureCause.OTHER_INSTRUCTIONS, "", sha256, filename));
+    if (strictness.rejectsMachineCodeProof(comparison)) {
+      violations.add(
+          fromCause(
+              Check.REBUILD, MismatchOrFailureCause.OTHER_INSTRUCTIONS, "", sha256, filename));
     }
-    return all;
+    return violations;
   }
 
   /// The rank of an outcome without the files that make it differ.
-  private static WheelMatchLevel withoutFiles(WheelToSdistStageResult outcome) {
-    if (outcome instanceof QuickCheckResult screening) {
-      return VerificationPolicy.bestWithoutRebuild(screening.hasMachineCode());
+  private static WheelMatchLevel matchLevelIgnoringMismatches(WheelToSdistStageResult comparison) {
+    if (comparison instanceof QuickCheckResult quickCheck) {
+      return VerificationPolicy.bestLevelWithoutRebuild(quickCheck.hasMachineCode());
     }
-    return outcome.result() != WheelMatchLevel.DIFFERS
-            || outcome.findings().stream().noneMatch(VerificationFinding::differs)
-        ? outcome.result()
-        : outcome.findings().stream()
-            .filter(finding -> !finding.differs())
-            .map(finding -> finding.concern().result())
+    return comparison.matchLevel() != WheelMatchLevel.DIFFERS
+            || comparison.findings().stream().noneMatch(VerificationFinding::isMismatch)
+        ? comparison.matchLevel()
+        : comparison.findings().stream()
+            .filter(finding -> !finding.isMismatch())
+            .map(finding -> finding.category().matchLevel())
             .reduce(WheelMatchLevel.REPACKED, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
   /// What the release can do and the one before could not.
-  static List<PolicyViolation> ofUpdate(WheelVerificationResult wheel) {
-    return wheel.publication().news().stream()
+  static List<PolicyViolation> findUpdateViolations(WheelVerificationResult wheel) {
+    return wheel.publication().newCapabilities().stream()
         .map(finding ->
-            of(Check.UPDATE, finding, wheel.artifact().filename(), wheel.artifact().sha256()))
+            fromFinding(
+                Check.UPDATE, finding, wheel.artifact().filename(), wheel.artifact().sha256()))
         .toList();
   }
 
-  static List<PolicyViolation> ofRepository(GitRepositoryCheckResult outcome) {
-    GitRepositoryCheckResult.Compared file = outcome.file();
+  static List<PolicyViolation> findRepositoryViolations(GitRepositoryCheckResult repositoryResult) {
+    GitRepositoryCheckResult.ComparedFile file = repositoryResult.comparedFileOrEmpty();
     return Stream.concat(
-            outcome.files().stream()
-                .map(finding -> of(Check.REPOSITORY, finding, file.filename(), file.sha256())),
-            outcome.obstacles().stream().map(obstacle -> ofObstacle(outcome, obstacle)))
+            repositoryResult.blockingFindings().stream()
+                .map(finding ->
+                    fromFinding(Check.REPOSITORY, finding, file.filename(), file.sha256())),
+            repositoryResult.problems().stream()
+                .map(problem -> fromRepositoryProblem(repositoryResult, problem)))
         .toList();
   }
 
-  static PolicyViolation ofObstacle(
-      GitRepositoryCheckResult outcome, GitRepositoryCheckResult.Obstacle obstacle) {
-    GitRepositoryCheckResult.Compared file = outcome.file();
-    boolean lasting = OF_PACKAGE.contains(obstacle.reason());
-    String place =
-        outcome
+  static PolicyViolation fromRepositoryProblem(
+      GitRepositoryCheckResult repositoryResult,
+      GitRepositoryCheckResult.RepositoryProblem problem) {
+    GitRepositoryCheckResult.ComparedFile file = repositoryResult.comparedFileOrEmpty();
+    boolean isPackageWide = PACKAGE_WIDE_REASONS.contains(problem.reason());
+    String repositoryLocation =
+        repositoryResult
             .source()
             .map(source ->
-                source.repository()
-                    + source.commit().filter(_ -> !lasting).map(" at "::concat).orElse(""))
+                source.repositoryUrl()
+                    + source.commit().filter(_ -> !isPackageWide).map(" at "::concat).orElse(""))
             .orElse("");
-    return cause(
-        Check.REPOSITORY, obstacle.reason(), place, lasting ? "" : file.sha256(), file.filename());
+    return fromCause(
+        Check.REPOSITORY,
+        problem.reason(),
+        repositoryLocation,
+        isPackageWide ? "" : file.sha256(),
+        file.filename());
   }
 
   /// A finding that an earlier version stored has no digests, so it holds for its archive alone.
-  private static PolicyViolation of(
-      Check check, VerificationFinding finding, String filename, String archive) {
+  private static PolicyViolation fromFinding(
+      Check check, VerificationFinding finding, String filename, String archiveSha256) {
     AcceptedFinding.Subject subject =
         finding
-            .identity()
-            .map(file -> subject(finding.rule(), file, filename))
+            .fingerprint()
+            .map(fingerprint -> createAcceptanceSubject(finding.type(), fingerprint, filename))
             .orElse(
-                new AcceptedFinding.Cause(finding.rule().toString(), finding.member(), archive));
+                new AcceptedFinding.Cause(
+                    finding.type().toString(), finding.path(), archiveSha256));
     return new PolicyViolation(check, subject, filename, Optional.of(finding));
   }
 
   /// A library is accepted by its content and name. Outside the wheel's own folder, a copy of it
   /// could replace that of another package.
-  private static AcceptedFinding.Subject subject(
-      FindingType rule, FindingFingerprint file, String wheel) {
-    String project = ProjectName.normalize(wheel.replaceFirst("-.*", ""));
-    return BundledLibrary.fromPath(file.path())
+  private static AcceptedFinding.Subject createAcceptanceSubject(
+      FindingType findingType, FindingFingerprint fingerprint, String wheelFilename) {
+    String packageName = ProjectName.normalize(wheelFilename.replaceFirst("-.*", ""));
+    return BundledLibrary.fromPath(fingerprint.path())
         .filter(library ->
-            rule == FindingType.BUNDLED_LIBRARY
-                && ProjectName.normalize(library.project()).equals(project))
+            findingType == FindingType.BUNDLED_LIBRARY
+                && ProjectName.normalize(library.project()).equals(packageName))
         .<AcceptedFinding.Subject>map(_ ->
             new AcceptedFinding.Cause(
-                rule.toString(),
-                BundledLibrary.originalName(ArchiveMemberPaths.name(file.path())),
-                file.sha256()))
-        .orElse(new AcceptedFinding.File(file.path(), file.sha256(), file.source()));
+                findingType.toString(),
+                BundledLibrary.originalName(ArchiveMemberPaths.fileName(fingerprint.path())),
+                fingerprint.sha256()))
+        .orElse(
+            new AcceptedFinding.File(
+                fingerprint.path(), fingerprint.sha256(), fingerprint.source()));
   }
 
-  private static PolicyViolation cause(
-      Check check, Enum<?> id, String detail, String sha256, String seenIn) {
+  private static PolicyViolation fromCause(
+      Check check, Enum<?> cause, String detail, String sha256, String distributionFilename) {
     return new PolicyViolation(
-        check, new AcceptedFinding.Cause(id.toString(), detail, sha256), seenIn, Optional.empty());
+        check,
+        new AcceptedFinding.Cause(cause.toString(), detail, sha256),
+        distributionFilename,
+        Optional.empty());
   }
 
   /// The name of its rule or cause.
   public String id() {
     return subject instanceof AcceptedFinding.Cause cause
         ? cause.id()
-        : finding.orElseThrow().rule().toString();
+        : finding.orElseThrow().type().toString();
   }
 
-  public AcceptedFinding accept(ProjectName name, String reason) {
-    return new AcceptedFinding(name, check, subject, seenIn, reason);
+  public AcceptedFinding toAcceptedFinding(ProjectName name, String reason) {
+    return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
   /// Whether a pattern covers it. A wildcard takes only what the source lacks, and nothing that
   /// starts with Python.
   public boolean matches(PathGlob pattern) {
-    return subject instanceof AcceptedFinding.File(String path, String sha256, String source)
-        && allowsPattern()
+    return subject instanceof AcceptedFinding.File(String path, String sha256, String sourceSha256)
+        && canBeAcceptedByGlob()
         && (pattern.text().equals(path)
-            || (source.isEmpty() && !sha256.isEmpty() && pattern.matches(path)));
+            || (sourceSha256.isEmpty() && !sha256.isEmpty() && pattern.matches(path)));
   }
 
-  public boolean allowsPattern() {
+  public boolean canBeAcceptedByGlob() {
     return subject instanceof AcceptedFinding.File
         && check != Check.UPDATE
         && finding
-            .filter(file ->
-                file.role() != FileExecutionRisk.STARTUP
-                    && !FileExecutionRisk.mayRunAtStart(file.member()))
-            .filter(file ->
-                !file.member().matches("PKG-INFO|.*-info/.*")
-                    && file.rule() != FindingType.NOT_DECLARED_IN_COMMIT)
+            .filter(fileFinding ->
+                fileFinding.executionRisk() != FileExecutionRisk.STARTUP
+                    && !FileExecutionRisk.mayRunAtPythonStartup(fileFinding.path()))
+            .filter(fileFinding ->
+                !fileFinding.path().matches("PKG-INFO|.*-info/.*")
+                    && fileFinding.type() != FindingType.NOT_DECLARED_IN_COMMIT)
             .isPresent();
   }
 }

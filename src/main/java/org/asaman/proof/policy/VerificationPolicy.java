@@ -28,11 +28,11 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 /// Turns outcomes, settings and accepted findings into decisions. Exit codes and the server follow
 /// these alone. It reads and writes nothing.
 ///
-/// @param require the worst result that passes
-public record VerificationPolicy(WheelMatchLevel require, VerificationConfig config) {
+/// @param requiredLevel the worst result that passes
+public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
   /// These are or may be faults of the run, files that the index has withdrawn, or own wheels that
   /// somebody changed.
-  private static final Set<MismatchOrFailureCause> NEVER_ACCEPTED =
+  private static final Set<MismatchOrFailureCause> UNACCEPTABLE_CAUSES =
       Set.of(
           MismatchOrFailureCause.NO_ANSWER,
           MismatchOrFailureCause.UNREADABLE,
@@ -40,18 +40,21 @@ public record VerificationPolicy(WheelMatchLevel require, VerificationConfig con
           MismatchOrFailureCause.OLD_PYTHON,
           MismatchOrFailureCause.CHANGED);
 
-  /// The policy of the settings; a `require` from the command line overrides theirs.
+  /// The policy of the settings; a `commandLineLevel` from the command line overrides theirs.
   public static VerificationPolicy of(
-      Optional<VerificationResultLabel> require, VerificationConfig config) {
+      Optional<VerificationResultLabel> commandLineLevel, VerificationConfig config) {
     return new VerificationPolicy(
-        require.or(config::require).map(WheelMatchLevel::of).orElse(WheelMatchLevel.COMPILED),
+        commandLineLevel
+            .or(config::require)
+            .map(WheelMatchLevel::fromLabel)
+            .orElse(WheelMatchLevel.COMPILED),
         config);
   }
 
   public VerificationStrictness strictness() {
     return config.isEnabled(BooleanVerificationSetting.STRICT)
         ? VerificationStrictness.STRICT
-        : require != WheelMatchLevel.COMPILED
+        : requiredLevel != WheelMatchLevel.COMPILED
             ? VerificationStrictness.NOTES_FAIL
             : VerificationStrictness.DEFAULT;
   }
@@ -60,208 +63,241 @@ public record VerificationPolicy(WheelMatchLevel require, VerificationConfig con
     return config.isEnabled(BooleanVerificationSetting.REPOSITORY);
   }
 
-  public VerificationRunResult decide(
+  public VerificationRunResult evaluate(
       List<WheelVerificationResult> results, VerificationCoverage coverage) {
-    return new VerificationRunResult(results.stream().map(this::decide).toList(), coverage);
+    return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
   }
 
-  public WheelWithPolicyDecisions decide(WheelVerificationResult found) {
-    WheelVerificationResult result = strictness().apply(found);
-    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> source =
-        switch (result.source()) {
+  public WheelWithPolicyDecisions evaluate(WheelVerificationResult originalResult) {
+    WheelVerificationResult result = strictness().apply(originalResult);
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision =
+        switch (result.commitComparison()) {
           case CheckNotRunResult _ -> Optional.empty();
-          case GitRepositoryCheckResult outcome ->
+          case GitRepositoryCheckResult repositoryResult ->
               result
                   .artifact()
                   .release()
                   .filter(_ -> requiresRepository())
-                  .map(release -> decideSource(result, release, outcome));
+                  .map(release -> evaluateRepositoryCheck(result, release, repositoryResult));
         };
-    boolean verified = source.filter(one -> one.open().isVerified()).isPresent();
-    return new WheelWithPolicyDecisions(result, decideWheel(result, verified), source);
+    boolean isRepositoryVerified =
+        repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
+    return new WheelWithPolicyDecisions(
+        result, evaluateWheelComparison(result, isRepositoryVerified), repositoryDecision);
   }
 
   /// The link from the sdist to the wheel: first the outcome, then exceptions, then accepted
   /// findings.
-  private VerificationPolicyDecision<WheelToSdistStageResult> decideWheel(
-      WheelVerificationResult wheel, boolean sourceVerified) {
-    PolicyDecisionStatus ruling = byOutcome(wheel, sourceVerified);
-    WheelToSdistStageResult found = wheel.deepestCheck();
-    List<VerificationConfig.AllowEntry> exceptions = List.of();
-    List<PolicyViolation> objections = new ArrayList<>();
-    if (ruling == PolicyDecisionStatus.FAILS || ruling == PolicyDecisionStatus.UNCONFIRMED) {
-      exceptions =
-          exception(wheel)
+  private VerificationPolicyDecision<WheelToSdistStageResult> evaluateWheelComparison(
+      WheelVerificationResult wheel, boolean isRepositoryVerified) {
+    PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
+    WheelToSdistStageResult comparison = wheel.effectiveWheelComparison();
+    List<VerificationConfig.AllowEntry> allowEntries = List.of();
+    List<PolicyViolation> violations = new ArrayList<>();
+    if (status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED) {
+      allowEntries =
+          findAllowEntry(wheel)
               .filter(_ -> mayBeAllowed(wheel))
               // An exception for a release is about its published wheels, and not about any that
               // somebody builds.
-              .filter(one ->
-                  one.sha256().isPresent()
-                      || wheel.attempt().inputs().isEmpty()
+              .filter(allowEntry ->
+                  allowEntry.sha256().isPresent()
+                      || wheel.localRebuild().inputs().isEmpty()
                       || wheel.publication().status() == WheelPublicationInfo.Status.PUBLISHED)
               .stream()
               .toList();
-      if (!exceptions.isEmpty()) {
-        ruling = PolicyDecisionStatus.ALLOWED;
-      } else if (ruling == PolicyDecisionStatus.FAILS && mayBeAccepted(wheel)) {
-        objections.addAll(PolicyViolation.ofWheel(wheel, require, strictness()));
+      if (!allowEntries.isEmpty()) {
+        status = PolicyDecisionStatus.ALLOWED;
+      } else if (status == PolicyDecisionStatus.FAILS && mayBeAccepted(wheel)) {
+        violations.addAll(PolicyViolation.findWheelViolations(wheel, requiredLevel, strictness()));
       } else {
         return new VerificationPolicyDecision<>(
-            ruling, found, List.of(), OpenAndAcceptedViolations.NONE);
+            status, comparison, List.of(), ViolationsByAcceptance.NONE);
       }
     }
     if (strictness() == VerificationStrictness.STRICT) {
-      objections.addAll(PolicyViolation.ofUpdate(wheel));
+      violations.addAll(PolicyViolation.findUpdateViolations(wheel));
     }
-    if (objections.isEmpty()) {
+    if (violations.isEmpty()) {
       return new VerificationPolicyDecision<>(
-          ruling, found, exceptions, OpenAndAcceptedViolations.NONE);
+          status, comparison, allowEntries, ViolationsByAcceptance.NONE);
     }
-    OpenAndAcceptedViolations review =
-        OpenAndAcceptedViolations.of(wheel, objections, config.acceptedFindings());
-    Set<VerificationFinding> accepted = review.acceptedFindings();
-    WheelToSdistStageResult open =
-        found.with(found.findings().stream().filter(one -> !accepted.contains(one)).toList());
+    ViolationsByAcceptance partitionedViolations =
+        ViolationsByAcceptance.partition(wheel, violations, config.acceptedFindings());
+    Set<VerificationFinding> acceptedFindings = partitionedViolations.acceptedFindings();
+    WheelToSdistStageResult remainingResult =
+        comparison.withFindings(
+            comparison.findings().stream()
+                .filter(finding -> !acceptedFindings.contains(finding))
+                .toList());
     return new VerificationPolicyDecision<>(
-        review.isSettled() ? PolicyDecisionStatus.ACCEPTED : PolicyDecisionStatus.FAILS,
-        open,
+        partitionedViolations.areAllAccepted()
+            ? PolicyDecisionStatus.ACCEPTED
+            : PolicyDecisionStatus.FAILS,
+        remainingResult,
         List.of(),
-        review);
+        partitionedViolations);
   }
 
-  private PolicyDecisionStatus byOutcome(WheelVerificationResult wheel, boolean sourceVerified) {
-    boolean confirmed = wheel.votes().map(TrustedBuilderVotes::suffice).orElse(true);
-    boolean pure = wheel.artifact().filename().endsWith("-none-any.whl");
-    return switch (wheel.outcome()) {
+  private PolicyDecisionStatus determineInitialStatus(
+      WheelVerificationResult wheel, boolean isRepositoryVerified) {
+    boolean isQuorumSatisfied = wheel.votes().map(TrustedBuilderVotes::reachesQuorum).orElse(true);
+    boolean isPureWheel = wheel.artifact().filename().endsWith("-none-any.whl");
+    return switch (wheel.wheelComparison()) {
       case RebuildCheckResult rebuild
-          when !rebuild.result().isAsGoodAs(require) || strictness().refusesProof(rebuild) ->
+          when !rebuild.matchLevel().isAtLeastAsGoodAs(requiredLevel)
+              || strictness().rejectsMachineCodeProof(rebuild) ->
           PolicyDecisionStatus.FAILS;
       case RebuildCheckResult _ ->
-          confirmed ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.UNCONFIRMED;
-      case QuickCheckResult screening ->
-          rank(screening).isAsGoodAs(require)
+          isQuorumSatisfied ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.UNCONFIRMED;
+      case QuickCheckResult quickCheck ->
+          toMatchLevel(quickCheck).isAtLeastAsGoodAs(requiredLevel)
               ? PolicyDecisionStatus.PASSES
               : PolicyDecisionStatus.FAILS;
-      case CheckNotRunResult _ when wheel.has(MismatchOrFailureCause.QUARANTINED) ->
+      case CheckNotRunResult _ when wheel.hasCause(MismatchOrFailureCause.QUARANTINED) ->
           PolicyDecisionStatus.FAILS;
       // The wheel has no sdist, and the commit explains it.
       case CheckNotRunResult _
           when wheel.isComparedWithCommit()
-              && sourceVerified
-              && confirmed
-              && bestWithoutRebuild(!pure).isAsGoodAs(require) ->
+              && isRepositoryVerified
+              && isQuorumSatisfied
+              && bestLevelWithoutRebuild(!isPureWheel).isAtLeastAsGoodAs(requiredLevel) ->
           PolicyDecisionStatus.PASSES;
       case CheckNotRunResult _
-          when wheel.has(MismatchOrFailureCause.NO_WHEEL)
-              || wheel.hasInputs(UsedRebuildInputs.Kind.HASH_ONLY) ->
+          when wheel.hasCause(MismatchOrFailureCause.NO_WHEEL)
+              || wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY) ->
           PolicyDecisionStatus.NOT_COUNTED;
       case CheckNotRunResult _ ->
-          confirmed || wheel.votes().orElseThrow().fromHere()
+          isQuorumSatisfied || wheel.votes().orElseThrow().includesLocalRebuild()
               ? PolicyDecisionStatus.FAILS
               : PolicyDecisionStatus.UNCONFIRMED;
     };
   }
 
-  private static WheelMatchLevel rank(QuickCheckResult screening) {
-    return screening.isTraced()
-        ? bestWithoutRebuild(screening.hasMachineCode())
+  private static WheelMatchLevel toMatchLevel(QuickCheckResult quickCheck) {
+    return quickCheck.isExplainedBySdist()
+        ? bestLevelWithoutRebuild(quickCheck.hasMachineCode())
         : WheelMatchLevel.DIFFERS;
   }
 
-  static WheelMatchLevel bestWithoutRebuild(boolean hasMachineCode) {
+  static WheelMatchLevel bestLevelWithoutRebuild(boolean hasMachineCode) {
     return hasMachineCode ? WheelMatchLevel.COMPILED : WheelMatchLevel.REPACKED;
   }
 
   /// An exception names the wheel's result, or the one that it ranks as.
-  private Optional<VerificationConfig.AllowEntry> exception(WheelVerificationResult wheel) {
-    List<VerificationResultLabel> words =
-        wheel.outcome() instanceof QuickCheckResult screening
-            ? List.of(screening.word(), rank(screening).word(), VerificationResultLabel.DIFFERS)
-            : List.of(wheel.result().word(), wheel.result().withoutProof().word());
+  private Optional<VerificationConfig.AllowEntry> findAllowEntry(WheelVerificationResult wheel) {
+    List<VerificationResultLabel> labels =
+        wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+            ? List.of(
+                quickCheck.label(),
+                toMatchLevel(quickCheck).label(),
+                VerificationResultLabel.DIFFERS)
+            : List.of(
+                wheel.matchLevel().label(), wheel.matchLevel().withoutMachineCodeProof().label());
     DistributionFileId file = wheel.artifact();
-    Optional<VerificationConfig.AllowEntry> named =
-        file.release().flatMap(release -> exception(release, words, file.sha256()));
-    return named.isEmpty() && wheel.has(MismatchOrFailureCause.DIRECT_REFERENCE)
+    Optional<VerificationConfig.AllowEntry> releaseEntry =
+        file.release().flatMap(release -> findAllowEntry(release, labels, file.sha256()));
+    return releaseEntry.isEmpty() && wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
         ? config.findUnversionedAllowEntry(ProjectName.of(file.name()))
-        : named;
+        : releaseEntry;
   }
 
-  private Optional<VerificationConfig.AllowEntry> exception(
-      Release release, List<VerificationResultLabel> words, String sha256) {
-    return words.stream()
-        .flatMap(word -> config.findAllowEntry(release, word, sha256).stream())
+  private Optional<VerificationConfig.AllowEntry> findAllowEntry(
+      Release release, List<VerificationResultLabel> labels, String sha256) {
+    return labels.stream()
+        .flatMap(label -> config.findAllowEntry(release, label, sha256).stream())
         .findFirst();
   }
 
   private static boolean mayBeAllowed(WheelVerificationResult wheel) {
     // That nothing is known here is no answer to builders who object.
-    boolean disputed =
-        wheel.outcome() instanceof CheckNotRunResult
-            && wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent();
-    return wheel.has(MismatchOrFailureCause.DIRECT_REFERENCE)
+    boolean isDisputedByBuilders =
+        wheel.wheelComparison() instanceof CheckNotRunResult
+            && wheel
+                .votes()
+                .filter(votes -> !votes.groupDissentersByReason().isEmpty())
+                .isPresent();
+    return wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
         || (wheel.artifact().release().isPresent()
-            && !wheel.has(MismatchOrFailureCause.QUARANTINED)
-            && !wheel.has(MismatchOrFailureCause.OTHER_INPUTS)
-            && !wheel.has(MismatchOrFailureCause.NOT_IN_PLAN)
+            && !wheel.hasCause(MismatchOrFailureCause.QUARANTINED)
+            && !wheel.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
+            && !wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
             && !wheel.isAltered()
-            && !disputed);
+            && !isDisputedByBuilders);
   }
 
   private static boolean mayBeAccepted(WheelVerificationResult wheel) {
     return mayBeAllowed(wheel)
-        && NEVER_ACCEPTED.stream().noneMatch(wheel::has)
+        && UNACCEPTABLE_CAUSES.stream().noneMatch(wheel::hasCause)
         && (!wheel.artifact().sha256().isEmpty()
-            || wheel.has(MismatchOrFailureCause.DIRECT_REFERENCE));
+            || wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE));
   }
 
   /// The link from the commit to the sdist: first exceptions for generated paths, then accepted
   /// findings, then an exception for the release.
-  private VerificationPolicyDecision<GitRepositoryCheckResult> decideSource(
-      WheelVerificationResult wheel, Release release, GitRepositoryCheckResult outcome) {
-    List<VerificationConfig.AllowEntry> used = new ArrayList<>(config.allow());
-    used.removeIf(one ->
-        !one.name().equals(release.name())
-            || outcome.files().stream().noneMatch(file -> allows(one, file)));
-    GitRepositoryCheckResult rest =
-        outcome.without(file -> used.stream().anyMatch(one -> allows(one, file)), _ -> false);
+  private VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
+      WheelVerificationResult wheel, Release release, GitRepositoryCheckResult repositoryResult) {
+    List<VerificationConfig.AllowEntry> usedAllowEntries = new ArrayList<>(config.allow());
+    usedAllowEntries.removeIf(entry ->
+        !entry.name().equals(release.name())
+            || repositoryResult.blockingFindings().stream()
+                .noneMatch(finding -> allowsFinding(entry, finding)));
+    GitRepositoryCheckResult resultWithoutAllowedFiles =
+        repositoryResult.withoutAccepted(
+            finding -> usedAllowEntries.stream().anyMatch(entry -> allowsFinding(entry, finding)),
+            _ -> false);
 
     // Nobody knows what there is to accept until the release is read, and every host has answered.
-    boolean unread = rest.isTemporary() || (rest.compared().isEmpty() && rest.source().isEmpty());
-    OpenAndAcceptedViolations review =
-        unread || wheel.isAltered()
-            ? OpenAndAcceptedViolations.NONE
-            : OpenAndAcceptedViolations.of(
-                wheel, PolicyViolation.ofRepository(rest), config.acceptedFindings());
-    GitRepositoryCheckResult open =
-        rest.without(
-            review.acceptedFindings()::contains,
-            obstacle -> review.accepted().containsKey(PolicyViolation.ofObstacle(rest, obstacle)));
-    if (review.isSettled()) {
-      return new VerificationPolicyDecision<>(PolicyDecisionStatus.ACCEPTED, open, used, review);
+    boolean isCheckIncomplete =
+        resultWithoutAllowedFiles.isTransientFailure()
+            || (resultWithoutAllowedFiles.comparedFile().isEmpty()
+                && resultWithoutAllowedFiles.source().isEmpty());
+    ViolationsByAcceptance partitionedViolations =
+        isCheckIncomplete || wheel.isAltered()
+            ? ViolationsByAcceptance.NONE
+            : ViolationsByAcceptance.partition(
+                wheel,
+                PolicyViolation.findRepositoryViolations(resultWithoutAllowedFiles),
+                config.acceptedFindings());
+    GitRepositoryCheckResult remainingResult =
+        resultWithoutAllowedFiles.withoutAccepted(
+            partitionedViolations.acceptedFindings()::contains,
+            problem ->
+                partitionedViolations
+                    .acceptedViolations()
+                    .containsKey(
+                        PolicyViolation.fromRepositoryProblem(resultWithoutAllowedFiles, problem)));
+    if (partitionedViolations.areAllAccepted()) {
+      return new VerificationPolicyDecision<>(
+          PolicyDecisionStatus.ACCEPTED, remainingResult, usedAllowEntries, partitionedViolations);
     }
 
-    if (!open.isVerified()) {
-      Optional<VerificationConfig.AllowEntry> exception =
-          exception(
+    if (!remainingResult.isVerified()) {
+      Optional<VerificationConfig.AllowEntry> allowEntry =
+          findAllowEntry(
               release,
-              List.of(open.word(), VerificationResultLabel.REPOSITORY_DIFFERS),
-              open.file().sha256());
-      if (exception.isEmpty()) {
-        return new VerificationPolicyDecision<>(PolicyDecisionStatus.FAILS, open, used, review);
+              List.of(remainingResult.label(), VerificationResultLabel.REPOSITORY_DIFFERS),
+              remainingResult.comparedFileOrEmpty().sha256());
+      if (allowEntry.isEmpty()) {
+        return new VerificationPolicyDecision<>(
+            PolicyDecisionStatus.FAILS, remainingResult, usedAllowEntries, partitionedViolations);
       }
-      used.add(exception.get());
+      usedAllowEntries.add(allowEntry.get());
     }
     return new VerificationPolicyDecision<>(
-        used.isEmpty() ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.ALLOWED,
-        open,
-        used,
-        OpenAndAcceptedViolations.NONE);
+        usedAllowEntries.isEmpty() ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.ALLOWED,
+        remainingResult,
+        usedAllowEntries,
+        ViolationsByAcceptance.NONE);
   }
 
   /// A wildcard never allows a change to a file that the commit has.
-  private static boolean allows(VerificationConfig.AllowEntry exception, VerificationFinding file) {
-    return exception.paths().stream()
-        .anyMatch(path ->
-            file.expected() ? path.text().equals(file.member()) : path.matches(file.member()));
+  private static boolean allowsFinding(
+      VerificationConfig.AllowEntry allowEntry, VerificationFinding finding) {
+    return allowEntry.paths().stream()
+        .anyMatch(glob ->
+            finding.existsInReference()
+                ? glob.text().equals(finding.path())
+                : glob.matches(finding.path()));
   }
 }

@@ -6,14 +6,15 @@ import org.asaman.proof.model.VerificationStageResult;
 
 /// What the [VerificationPolicy] says of one link.
 ///
-/// @param open the link's outcome without the findings that the project allows or has accepted
-/// @param exceptions those that allow the outcome or a part of it
+/// @param remainingResult the link's outcome without the findings that the project allows or has
+///   accepted
+/// @param allowEntries those that allow the outcome or a part of it
 public record VerificationPolicyDecision<O extends VerificationStageResult>(
-    PolicyDecisionStatus ruling,
-    O open,
-    List<VerificationConfig.AllowEntry> exceptions,
-    OpenAndAcceptedViolations review) {
+    PolicyDecisionStatus status,
+    O remainingResult,
+    List<VerificationConfig.AllowEntry> allowEntries,
+    ViolationsByAcceptance violations) {
   public boolean fails() {
-    return ruling == PolicyDecisionStatus.FAILS || ruling == PolicyDecisionStatus.UNCONFIRMED;
+    return status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED;
   }
 }

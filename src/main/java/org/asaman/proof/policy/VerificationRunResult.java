@@ -7,21 +7,21 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// The results of a run with the policy's decisions.
 public record VerificationRunResult(
-    List<WheelWithPolicyDecisions> entries, VerificationCoverage coverage) {
+    List<WheelWithPolicyDecisions> evaluatedWheels, VerificationCoverage coverage) {
   /// Whether the exit code is 0.
   public boolean passes() {
-    return entries.stream().noneMatch(WheelWithPolicyDecisions::fails);
+    return evaluatedWheels.stream().noneMatch(WheelWithPolicyDecisions::fails);
   }
 
   public List<WheelVerificationResult> results() {
-    return entries.stream().map(WheelWithPolicyDecisions::result).toList();
+    return evaluatedWheels.stream().map(WheelWithPolicyDecisions::result).toList();
   }
 
   /// The exceptions that allow a result, each once.
-  public List<VerificationConfig.AllowEntry> exceptions() {
-    return entries.stream()
+  public List<VerificationConfig.AllowEntry> usedAllowEntries() {
+    return evaluatedWheels.stream()
         .flatMap(WheelWithPolicyDecisions::decisions)
-        .flatMap(one -> one.exceptions().stream())
+        .flatMap(decision -> decision.allowEntries().stream())
         .distinct()
         .toList();
   }

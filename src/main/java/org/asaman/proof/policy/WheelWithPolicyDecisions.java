@@ -10,13 +10,13 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// One result with the decision on each of its links.
 ///
-/// @param source empty if that link is not required, or was not run
+/// @param repositoryDecision empty if that link is not required, or was not run
 public record WheelWithPolicyDecisions(
     WheelVerificationResult result,
-    VerificationPolicyDecision<WheelToSdistStageResult> wheel,
-    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> source) {
+    VerificationPolicyDecision<WheelToSdistStageResult> wheelDecision,
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision) {
   public Stream<VerificationPolicyDecision<?>> decisions() {
-    return Stream.concat(Stream.of(wheel), source.stream());
+    return Stream.concat(Stream.of(wheelDecision), repositoryDecision.stream());
   }
 
   public boolean fails() {
@@ -24,16 +24,17 @@ public record WheelWithPolicyDecisions(
   }
 
   /// The decision that a report names for the wheel as a whole.
-  public VerificationPolicyDecision<?> overall() {
-    return source.isPresent()
-            && !wheel.fails()
-            && (fails() || wheel.ruling() == PolicyDecisionStatus.PASSES)
-        ? source.get()
-        : wheel;
+  public VerificationPolicyDecision<?> overallDecision() {
+    return repositoryDecision.isPresent()
+            && !wheelDecision.fails()
+            && (fails() || wheelDecision.status() == PolicyDecisionStatus.PASSES)
+        ? repositoryDecision.get()
+        : wheelDecision;
   }
 
   /// What is accepted at either link, and by which entry.
-  public Stream<Map.Entry<PolicyViolation, AcceptedFinding>> accepted() {
-    return decisions().flatMap(one -> one.review().accepted().entrySet().stream());
+  public Stream<Map.Entry<PolicyViolation, AcceptedFinding>> acceptedViolations() {
+    return decisions()
+        .flatMap(decision -> decision.violations().acceptedViolations().entrySet().stream());
   }
 }

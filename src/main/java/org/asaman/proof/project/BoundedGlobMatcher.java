@@ -5,92 +5,98 @@ import java.util.List;
 
 /// A pattern for paths, with `*`, `?`, `[a-z]` and `**`. Matching never backtracks far, as a
 /// stranger chooses both the pattern and the path.
-record BoundedGlobMatcher(List<String> parts, TrackingProjectFileReader budget) {
-  static boolean isPattern(String text) {
-    return text.chars().anyMatch(sign -> sign == '*' || sign == '?' || sign == '[');
+record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workBudget) {
+  static boolean containsWildcard(String text) {
+    return text.chars()
+        .anyMatch(character -> character == '*' || character == '?' || character == '[');
   }
 
   boolean matches(String path) {
-    return ends(path).get(path.split("/").length);
+    return findMatchingDepths(path).get(path.split("/").length);
   }
 
   /// Whether it matches the path or a folder around it.
-  boolean covers(String path) {
-    return ends(path).nextSetBit(1) > 0;
+  boolean matchesPathOrAncestor(String path) {
+    return findMatchingDepths(path).nextSetBit(1) > 0;
   }
 
   /// After how many names of the path the pattern can end. A last `**` takes at least one.
-  BitSet ends(String path) {
-    String[] names = path.split("/");
-    BitSet ends = new BitSet();
-    ends.set(0);
-    for (int i = 0; i < parts.size() && !ends.isEmpty(); i++) {
-      BitSet next = new BitSet();
-      if (parts.get(i).equals("**")) {
-        next.set(ends.nextSetBit(0) + (i == parts.size() - 1 ? 1 : 0), names.length + 1);
+  BitSet findMatchingDepths(String path) {
+    String[] pathSegments = path.split("/");
+    BitSet depths = new BitSet();
+    depths.set(0);
+    for (int i = 0; i < segments.size() && !depths.isEmpty(); i++) {
+      BitSet nextDepths = new BitSet();
+      if (segments.get(i).equals("**")) {
+        nextDepths.set(
+            depths.nextSetBit(0) + (i == segments.size() - 1 ? 1 : 0), pathSegments.length + 1);
       } else {
-        for (int at = ends.nextSetBit(0);
-            at >= 0 && at < names.length;
-            at = ends.nextSetBit(at + 1)) {
-          next.set(at + 1, fnmatch(parts.get(i), names[at], budget));
+        for (int depth = depths.nextSetBit(0);
+            depth >= 0 && depth < pathSegments.length;
+            depth = depths.nextSetBit(depth + 1)) {
+          nextDepths.set(depth + 1, fnmatch(segments.get(i), pathSegments[depth], workBudget));
         }
       }
-      budget.spend(20);
-      ends = next;
+      workBudget.consumeSteps(20);
+      depths = nextDepths;
     }
-    return ends;
+    return depths;
   }
 
   /// As Python's `fnmatch`: `*` also matches a slash.
-  static boolean fnmatch(String pattern, String text, TrackingProjectFileReader budget) {
-    int at = 0;
-    int star = -1;
-    int retry = 0;
+  static boolean fnmatch(String pattern, String text, TrackingProjectFileReader workBudget) {
+    int patternIndex = 0;
+    int indexAfterStar = -1;
+    int retryTextIndex = 0;
     for (int i = 0; i < text.length(); ) {
-      budget.spend(1);
-      if (pattern.startsWith("*", at)) {
-        star = ++at;
-        retry = i;
+      workBudget.consumeSteps(1);
+      if (pattern.startsWith("*", patternIndex)) {
+        indexAfterStar = ++patternIndex;
+        retryTextIndex = i;
         continue;
       }
-      int next = at < pattern.length() ? step(pattern, at, text.charAt(i), budget) : -1;
-      if (next >= 0) {
-        at = next;
+      int nextPatternIndex =
+          patternIndex < pattern.length()
+              ? matchCharacter(pattern, patternIndex, text.charAt(i), workBudget)
+              : -1;
+      if (nextPatternIndex >= 0) {
+        patternIndex = nextPatternIndex;
         i++;
-      } else if (star < 0) {
+      } else if (indexAfterStar < 0) {
         return false;
       } else {
-        at = star;
-        i = ++retry;
+        patternIndex = indexAfterStar;
+        i = ++retryTextIndex;
       }
     }
-    budget.spend(pattern.length() - at);
-    return pattern.substring(at).replace("*", "").isEmpty();
+    workBudget.consumeSteps(pattern.length() - patternIndex);
+    return pattern.substring(patternIndex).replace("*", "").isEmpty();
   }
 
   /// Where the pattern goes on after it has matched one character; -1 if it does not match.
-  private static int step(String pattern, int at, char sign, TrackingProjectFileReader budget) {
-    char first = pattern.charAt(at);
-    if (first == '\\' && at + 1 < pattern.length()) {
-      return pattern.charAt(at + 1) == sign ? at + 2 : -1;
+  private static int matchCharacter(
+      String pattern, int patternIndex, char character, TrackingProjectFileReader workBudget) {
+    char patternChar = pattern.charAt(patternIndex);
+    if (patternChar == '\\' && patternIndex + 1 < pattern.length()) {
+      return pattern.charAt(patternIndex + 1) == character ? patternIndex + 2 : -1;
     }
-    if (first != '[') {
-      return first == '?' || first == sign ? at + 1 : -1;
+    if (patternChar != '[') {
+      return patternChar == '?' || patternChar == character ? patternIndex + 1 : -1;
     }
-    budget.spend(pattern.length());
-    boolean negated = pattern.startsWith("!", at + 1);
-    int start = at + (negated ? 2 : 1);
-    int end = pattern.indexOf(']', start + 1);
-    if (end < 0) {
-      return sign == '[' ? at + 1 : -1;
+    workBudget.consumeSteps(pattern.length());
+    boolean isNegated = pattern.startsWith("!", patternIndex + 1);
+    int classStart = patternIndex + (isNegated ? 2 : 1);
+    int classEnd = pattern.indexOf(']', classStart + 1);
+    if (classEnd < 0) {
+      return character == '[' ? patternIndex + 1 : -1;
     }
-    boolean found = false;
-    int i = start;
-    while (i < end) {
-      int last = i + 2 < end && pattern.charAt(i + 1) == '-' ? i + 2 : i;
-      found |= pattern.charAt(i) <= sign && sign <= pattern.charAt(last);
-      i = last + 1;
+    boolean isInClass = false;
+    int i = classStart;
+    while (i < classEnd) {
+      int rangeEnd = i + 2 < classEnd && pattern.charAt(i + 1) == '-' ? i + 2 : i;
+      isInClass |= pattern.charAt(i) <= character && character <= pattern.charAt(rangeEnd);
+      i = rangeEnd + 1;
     }
-    return found != negated ? end + 1 : -1;
+    return isInClass != isNegated ? classEnd + 1 : -1;
   }
 }

@@ -4,5 +4,5 @@ package org.asaman.proof.project;
 /// precedence.
 interface BuildBackendSimulator {
   /// Fills in the plan, and returns the metadata that a build would write.
-  DeclaredProjectMetadata read(BuildSimulationContext build);
+  DeclaredProjectMetadata simulate(BuildSimulationContext context);
 }

@@ -11,45 +11,53 @@ import org.asaman.proof.tree.FileTree;
 
 /// What a [BuildBackendSimulator] reads, and what it fills in.
 ///
-/// @param module the top module of `build-backend`
-/// @param tools the names of the build requirements
+/// @param backendModule the top module of `build-backend`
+/// @param buildRequirementNames the names of the build requirements
 record BuildSimulationContext(
-    TrackingProjectFileReader folder,
+    TrackingProjectFileReader projectFiles,
     TomlTableReader pyproject,
-    String module,
-    Set<String> tools,
-    PredictedWheelContents plan,
-    ProjectBuildScripts code) {
+    String backendModule,
+    Set<String> buildRequirementNames,
+    PredictedWheelContents predictedContents,
+    ProjectBuildScripts buildScripts) {
   /// The project's name as the settings spell it.
-  String name() {
+  String projectName() {
     return pyproject
         .tableAt("project")
         .optionalString("name")
-        .orElse(folder.release.name().value());
+        .orElse(projectFiles.release.name().value());
   }
 
   BuildSimulationContext withFiles(FileTree files) {
     return new BuildSimulationContext(
-        new TrackingProjectFileReader(files, folder.release), pyproject, module, tools, plan, code);
+        new TrackingProjectFileReader(files, projectFiles.release),
+        pyproject,
+        backendModule,
+        buildRequirementNames,
+        predictedContents,
+        buildScripts);
   }
 
   /// The normalised name, as a module.
   String moduleName() {
-    return ProjectName.normalize(name()).replace('-', '_');
+    return ProjectName.normalize(projectName()).replace('-', '_');
   }
 
   /// Installs a file, or all files below a folder, at a place.
-  void copy(String source, String installed, Predicate<String> wanted) {
-    String from = ArchiveMemberPaths.normal(source);
-    folder.files(from).stream()
-        .filter(wanted)
-        .forEach(path -> plan.install(installed + "/" + path.substring(from.length()), path));
+  void addFilesToWheel(String sourcePath, String wheelPath, Predicate<String> fileFilter) {
+    String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
+    projectFiles.listFiles(normalizedSource).stream()
+        .filter(fileFilter)
+        .forEach(path ->
+            predictedContents.addFile(
+                wheelPath + "/" + path.substring(normalizedSource.length()), path));
   }
 
   /// The package or single module of a name, in the top folder or in `src`.
   Optional<String> findModule(String name) {
     return Stream.of(name, name + ".py", "src/" + name, "src/" + name + ".py")
-        .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
+        .filter(path ->
+            path.endsWith(".py") ? projectFiles.hasFile(path) : projectFiles.hasDirectory(path))
         .findFirst();
   }
 

@@ -10,38 +10,46 @@ import org.asaman.proof.tree.SdistFileTree;
 /// Puts a commit's files where its backend packs them, if that is not where the project's folder
 /// has them.
 public final class CommitToSdistPathMapper {
-  private static final int MOST_INCLUDED = 200;
+  private static final int MAX_FORCE_INCLUDE_ENTRIES = 200;
 
   private CommitToSdistPathMapper() {}
 
-  public static void apply(CommitFileTree commit, SdistFileTree sdist) {
-    TomlTableReader settings = settings(commit, "pyproject.toml");
-    String backend = settings.tableAt("build-system").optionalString("build-backend").orElse("");
+  public static void remapCommitPaths(CommitFileTree commit, SdistFileTree sdist) {
+    TomlTableReader pyproject = readTomlOrEmpty(commit, "pyproject.toml");
+    String backend = pyproject.tableAt("build-system").optionalString("build-backend").orElse("");
     if (backend.startsWith("hatchling")) {
-      TomlTableReader build =
-          HatchlingBackendSimulator.section(settings(commit, "hatch.toml"), settings, "build");
-      (build.tableAt("targets.sdist").has("force-include") ? build.tableAt("targets.sdist") : build)
+      TomlTableReader buildSettings =
+          HatchlingBackendSimulator.readHatchSection(
+              readTomlOrEmpty(commit, "hatch.toml"), pyproject, "build");
+      (buildSettings.tableAt("targets.sdist").has("force-include")
+              ? buildSettings.tableAt("targets.sdist")
+              : buildSettings)
           .tableAt("force-include").toStringMap().entrySet().stream()
-              .limit(MOST_INCLUDED)
-              .forEach(entry -> commit.include(entry.getKey(), entry.getValue()));
+              .limit(MAX_FORCE_INCLUDE_ENTRIES)
+              .forEach(entry -> commit.includeAtPath(entry.getKey(), entry.getValue()));
     } else if (backend.startsWith("maturin")) {
       // The sdist starts at the folder that holds all crates. Its manifest tells which that is.
-      String manifest =
+      String commitManifestPath =
           ArchiveMemberPaths.join(
-              commit.folder(), MaturinBackendSimulator.manifest(settings).orElse("Cargo.toml"));
-      String packed =
-          MaturinBackendSimulator.manifest(settings(sdist, "pyproject.toml")).orElse("Cargo.toml");
-      ArchiveMemberPaths.above(commit.folder()).stream()
-          .filter(top -> manifest.equals(top + ArchiveMemberPaths.normal(packed)))
+              commit.projectDirectory(),
+              MaturinBackendSimulator.findConfiguredManifestPath(pyproject).orElse("Cargo.toml"));
+      String sdistManifestPath =
+          MaturinBackendSimulator.findConfiguredManifestPath(
+                  readTomlOrEmpty(sdist, "pyproject.toml"))
+              .orElse("Cargo.toml");
+      ArchiveMemberPaths.ancestorDirectories(commit.projectDirectory()).stream()
+          .filter(sdistRoot ->
+              commitManifestPath.equals(
+                  sdistRoot + ArchiveMemberPaths.normalize(sdistManifestPath)))
           .findFirst()
-          .ifPresent(
-              top -> commit.moveTo(top, path -> !path.matches("Cargo\\.(toml|lock)|.*\\.rs")));
+          .ifPresent(sdistRoot ->
+              commit.moveRootTo(sdistRoot, path -> !path.matches("Cargo\\.(toml|lock)|.*\\.rs")));
     }
   }
 
   /// Whoever reads the project reports malformed settings.
-  private static TomlTableReader settings(FileTree files, String path) {
-    String text = files.text(path);
+  private static TomlTableReader readTomlOrEmpty(FileTree files, String path) {
+    String text = files.readText(path);
     try {
       return TomlTableReader.parse(path, text);
     } catch (AsamanException _) {

@@ -8,36 +8,40 @@ final class CompiledPythonModuleFinder {
   private CompiledPythonModuleFinder() {}
 
   /// Cython compiles a module that has its own `.pyx` or `.pxd` file, or that the code names.
-  static void byFiles(BuildSimulationContext build) {
-    build
-        .plan()
+  static void markCythonModules(BuildSimulationContext context) {
+    context
+        .predictedContents()
         .files()
-        .forEach((installed, entry) -> {
-          String stem = entry.source().replaceFirst("\\.py$", "");
-          if (entry.source().endsWith(".py")
-              && (build.folder().has(stem + ".pyx")
-                  || build.folder().has(stem + ".pxd")
-                  || (build.plan().compiled.unnamed && build.folder().has(stem + ".c")))) {
-            ArchiveMemberPaths.module(installed).ifPresent(build.plan().compiled.fromPython::add);
+        .forEach((wheelPath, entry) -> {
+          String stem = entry.sourcePath().replaceFirst("\\.py$", "");
+          if (entry.sourcePath().endsWith(".py")
+              && (context.projectFiles().hasFile(stem + ".pyx")
+                  || context.projectFiles().hasFile(stem + ".pxd")
+                  || (context.predictedContents().compileTargets.hasDynamicTargets
+                      && context.projectFiles().hasFile(stem + ".c")))) {
+            ArchiveMemberPaths.toModulePath(wheelPath)
+                .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add);
           }
         });
   }
 
   /// The same for Python code that imports a compiler.
-  static void byCode(BuildSimulationContext build) {
-    if (build.code().mentions("mypyc")
-        && build.tools().stream().anyMatch(tool -> tool.startsWith("mypy"))) {
-      all(build);
-    } else if (build.plan().compiled.unnamed) {
-      byFiles(build);
+  static void markModulesFromBuildScripts(BuildSimulationContext context) {
+    if (context.buildScripts().mentionsInCode("mypyc")
+        && context.buildRequirementNames().stream()
+            .anyMatch(requirementName -> requirementName.startsWith("mypy"))) {
+      markAllAsMypycCompiled(context);
+    } else if (context.predictedContents().compileTargets.hasDynamicTargets) {
+      markCythonModules(context);
     }
   }
 
-  static void all(BuildSimulationContext build) {
-    build.plan().compiled.mypyc = true;
-    build.plan().files().keySet().stream()
+  static void markAllAsMypycCompiled(BuildSimulationContext context) {
+    context.predictedContents().compileTargets.usesMypyc = true;
+    context.predictedContents().files().keySet().stream()
         .filter(path -> path.endsWith(".py"))
         .forEach(path ->
-            ArchiveMemberPaths.module(path).ifPresent(build.plan().compiled.fromPython::add));
+            ArchiveMemberPaths.toModulePath(path)
+                .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add));
   }
 }

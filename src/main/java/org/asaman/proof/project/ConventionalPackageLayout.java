@@ -10,82 +10,91 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// Where projects usually keep their packages. An open plan starts from this, if the settings name
 /// none.
 final class ConventionalPackageLayout {
-  private static final List<String> ROOTS = List.of("", "src", "lib", "Lib", "python");
-  private static final Pattern DEVELOPMENT =
+  private static final List<String> DEFAULT_SOURCE_ROOTS =
+      List.of("", "src", "lib", "Lib", "python");
+  private static final Pattern DEVELOPMENT_NAME_PATTERN =
       Pattern.compile("tools|scripts|ci|setup|conftest|noxfile|");
 
   private ConventionalPackageLayout() {}
 
-  static void install(BuildSimulationContext build) {
-    install(build, ROOTS);
+  static void addDiscoveredPackages(BuildSimulationContext context) {
+    addDiscoveredPackages(context, DEFAULT_SOURCE_ROOTS);
   }
 
   /// Takes the package that is named like the project, or else those of the first root that has
   /// any.
-  static void install(BuildSimulationContext build, List<String> roots) {
-    TrackingProjectFileReader folder = build.folder();
-    String project = folder.release.name().value() + "-";
-    Predicate<String> own =
+  static void addDiscoveredPackages(BuildSimulationContext context, List<String> sourceRoots) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    String projectNameWithDash = projectFiles.release.name().value() + "-";
+    Predicate<String> matchesProjectName =
         path ->
-            project.startsWith(
-                    ProjectName.normalize(ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path)))
+            projectNameWithDash.startsWith(
+                    ProjectName.normalize(
+                            ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path)))
                         + "-")
-                && !roots.contains(path);
-    Predicate<String> importable = path -> path.contains("/") || folder.has(path + "/__init__.py");
-    for (Predicate<String> wanted : List.of(own, importable)) {
-      if (wanted.equals(importable) && folder.has("__init__.py")) {
-        install(
-            build,
+                && !sourceRoots.contains(path);
+    Predicate<String> isImportable =
+        path -> path.contains("/") || projectFiles.hasFile(path + "/__init__.py");
+    for (Predicate<String> packageFilter : List.of(matchesProjectName, isImportable)) {
+      if (packageFilter.equals(isImportable) && projectFiles.hasFile("__init__.py")) {
+        addModuleOrPackage(
+            context,
             "",
-            folder.release.name().value().replace('-', '/') + "/",
+            projectFiles.release.name().value().replace('-', '/') + "/",
             true); // The top folder is the package.
         return;
       }
-      for (String root : roots) {
-        List<String> found =
-            folder.children(root).stream().filter(path -> isPython(folder, path)).toList();
-        if (found.stream().anyMatch(wanted)) {
-          found.stream()
-              .filter(wanted.or(importable))
-              .forEach(
-                  path -> install(build, path, ArchiveMemberPaths.name(path), wanted.test(path)));
+      for (String root : sourceRoots) {
+        List<String> candidates =
+            projectFiles.listChildren(root).stream()
+                .filter(path -> isPackageCandidate(projectFiles, path))
+                .toList();
+        if (candidates.stream().anyMatch(packageFilter)) {
+          candidates.stream()
+              .filter(packageFilter.or(isImportable))
+              .forEach(path ->
+                  addModuleOrPackage(
+                      context, path, ArchiveMemberPaths.fileName(path), packageFilter.test(path)));
           return;
         }
       }
     }
   }
 
-  private static boolean isPython(TrackingProjectFileReader folder, String path) {
-    String name = ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path));
-    return !DEVELOPMENT.matcher(name).matches()
+  private static boolean isPackageCandidate(TrackingProjectFileReader projectFiles, String path) {
+    String name = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
+    return !DEVELOPMENT_NAME_PATTERN.matcher(name).matches()
         && (name.startsWith("_") || !FileExecutionRisk.isTestOrSample(name + "/"))
-        && !FileExecutionRisk.runsAtStart(name + ".py")
-        && folder.files(path).stream()
+        && !FileExecutionRisk.runsAtPythonStartup(name + ".py")
+        && projectFiles.listFiles(path).stream()
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
   }
 
   /// Installs a module or package. Whole folders of tests, and data, may be missing.
-  static void install(
-      BuildSimulationContext build, String source, String installed, boolean needed) {
-    String from = ArchiveMemberPaths.normal(source);
-    for (String path : build.folder().files(from)) {
-      String rest = path.substring(from.length());
-      boolean inPackage =
-          ArchiveMemberPaths.above(path).stream()
-              .filter(outer -> outer.length() > from.length())
-              .allMatch(outer -> build.folder().has(outer + "__init__.py"));
-      build
-          .plan()
-          .install(
-              installed + rest,
+  static void addModuleOrPackage(
+      BuildSimulationContext context, String sourcePath, String wheelPath, boolean isRequired) {
+    String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
+    for (String path : context.projectFiles().listFiles(normalizedSource)) {
+      String relativePath = path.substring(normalizedSource.length());
+      boolean isInRegularPackage =
+          ArchiveMemberPaths.ancestorDirectories(path).stream()
+              .filter(parentDirectory -> parentDirectory.length() > normalizedSource.length())
+              .allMatch(parentDirectory ->
+                  context.projectFiles().hasFile(parentDirectory + "__init__.py"));
+      context
+          .predictedContents()
+          .addFile(
+              wheelPath + relativePath,
               path,
               !path.endsWith(".py")
-                      || ArchiveMemberPaths.name(path).equals("setup.py")
-                      || (rest.isEmpty() && !needed)
-                  ? PredictedWheelContents.Need.OPTIONAL
-                  : needed && inPackage && !FileExecutionRisk.isTestOrSample(rest)
-                      ? PredictedWheelContents.Need.ALWAYS
-                      : PredictedWheelContents.Need.WITH_FOLDER);
+                      || ArchiveMemberPaths.fileName(path).equals("setup.py")
+                      || (relativePath.isEmpty() && !isRequired)
+                  ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                  : isRequired
+                          && isInRegularPackage
+                          && !FileExecutionRisk.isTestOrSample(relativePath)
+                      ? PredictedWheelContents.ExpectedPresence.ALWAYS
+                      : PredictedWheelContents.ExpectedPresence.WITH_FOLDER);
     }
   }
 }

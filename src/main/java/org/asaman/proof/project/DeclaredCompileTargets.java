@@ -6,73 +6,77 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileExecutionRisk;
 
-/// What a project declares to compile. Modules are paths, as [ArchiveMemberPaths#module] gives
-/// them.
+/// What a project declares to compile. Modules are paths, as [ArchiveMemberPaths#toModulePath]
+/// gives them.
 public final class DeclaredCompileTargets {
-  private static final Pattern SOURCE =
+  private static final Pattern NATIVE_SOURCE_PATTERN =
       Pattern.compile("(?i)[^.].*\\.(c|cc|cpp|cxx|mm|rs|pyx|go|f|f90|zig|cu|nim)");
 
   /// Declared by name.
-  final Set<String> modules = new TreeSet<>();
+  final Set<String> extensionModules = new TreeSet<>();
 
   /// The Python modules that Cython or mypyc compiles.
-  final Set<String> fromPython = new TreeSet<>();
+  final Set<String> compiledPythonModules = new TreeSet<>();
 
   /// Programs in the folder of scripts.
-  final Set<String> programs = new TreeSet<>();
+  final Set<String> executables = new TreeSet<>();
 
   /// The files that extension modules are compiled from.
-  final Set<String> sources = new TreeSet<>();
+  final Set<String> sourceFiles = new TreeSet<>();
 
   /// mypyc adds modules of its own, whose names end in `__mypyc`.
-  boolean mypyc;
+  boolean usesMypyc;
 
   /// Whether code chooses the names.
-  boolean unnamed;
+  boolean hasDynamicTargets;
 
   /// For build code that nothing here can read: it compiles if it has something to compile.
-  void assumeFromSources(TrackingProjectFileReader project) {
-    unnamed |=
-        project.tree.paths().stream()
-            .anyMatch(
-                path -> SOURCE.matcher(path).matches() && !FileExecutionRisk.isTestOrSample(path));
+  void inferFromNativeSources(TrackingProjectFileReader projectFiles) {
+    hasDynamicTargets |=
+        projectFiles.tree.paths().stream()
+            .anyMatch(path ->
+                NATIVE_SOURCE_PATTERN.matcher(path).matches()
+                    && !FileExecutionRisk.isTestOrSample(path));
   }
 
-  public boolean anything() {
-    return unnamed || !modules.isEmpty() || !fromPython.isEmpty() || !programs.isEmpty();
+  public boolean hasAnyTarget() {
+    return hasDynamicTargets
+        || !extensionModules.isEmpty()
+        || !compiledPythonModules.isEmpty()
+        || !executables.isEmpty();
   }
 
-  public boolean isUnnamed() {
-    return unnamed;
+  public boolean hasDynamicTargets() {
+    return hasDynamicTargets;
   }
 
   public boolean usesMypyc() {
-    return mypyc;
+    return usesMypyc;
   }
 
   public boolean hasModule(String module) {
-    return modules.contains(module) || fromPython.contains(module);
+    return extensionModules.contains(module) || compiledPythonModules.contains(module);
   }
 
-  public boolean hasProgram(String name) {
-    return programs.contains(name);
+  public boolean hasExecutable(String name) {
+    return executables.contains(name);
   }
 
   /// Whether this allows all that another does.
-  public boolean includes(DeclaredCompileTargets other) {
-    return (unnamed || !other.unnamed)
-        && modules.containsAll(other.modules)
-        && fromPython.containsAll(other.fromPython)
-        && programs.containsAll(other.programs);
+  public boolean containsAllTargetsOf(DeclaredCompileTargets other) {
+    return (hasDynamicTargets || !other.hasDynamicTargets)
+        && extensionModules.containsAll(other.extensionModules)
+        && compiledPythonModules.containsAll(other.compiledPythonModules)
+        && executables.containsAll(other.executables);
   }
 
   /// The sources that a pattern selects here, and not in another tree. An sdist may have Cython's
   /// output in place of a `.pyx` file.
-  public Stream<String> sourcesBeyond(DeclaredCompileTargets other) {
-    return sources.stream()
+  public Stream<String> findSourcesMissingFrom(DeclaredCompileTargets other) {
+    return sourceFiles.stream()
         .filter(path ->
-            SOURCE.matcher(path).matches()
+            NATIVE_SOURCE_PATTERN.matcher(path).matches()
                 && !path.endsWith(".pyx")
-                && !other.sources.contains(path));
+                && !other.sourceFiles.contains(path));
   }
 }

@@ -12,21 +12,21 @@ import org.asaman.formats.wheel.EntryPoints;
 ///
 /// @param name empty if code computes it; so are the version and the Pythons
 /// @param entryPoints each as `[group] name = target`
-/// @param openExtras whether code may add requirements, but only those of extras
+/// @param hasDynamicExtras whether code may add requirements, but only those of extras
 public record DeclaredProjectMetadata(
     Optional<String> name,
     Optional<String> version,
-    Optional<VersionSpecifierSet> pythons,
+    Optional<VersionSpecifierSet> requiresPython,
     PartiallyKnownList<DeclaredRequirement> requirements,
     PartiallyKnownList<String> entryPoints,
-    boolean openExtras) {
+    boolean hasDynamicExtras) {
   DeclaredProjectMetadata(
       Optional<String> name,
       Optional<String> version,
-      Optional<VersionSpecifierSet> pythons,
+      Optional<VersionSpecifierSet> requiresPython,
       PartiallyKnownList<DeclaredRequirement> requirements,
       PartiallyKnownList<String> entryPoints) {
-    this(name, version, pythons, requirements, entryPoints, false);
+    this(name, version, requiresPython, requirements, entryPoints, false);
   }
 
   static final DeclaredProjectMetadata UNKNOWN =
@@ -38,18 +38,19 @@ public record DeclaredProjectMetadata(
           PartiallyKnownList.unknown());
 
   /// Reads `[project]`. The backend's own settings give what that table leaves dynamic.
-  static DeclaredProjectMetadata of(TomlTableReader pyproject, DeclaredProjectMetadata dynamic) {
+  static DeclaredProjectMetadata fromPyproject(
+      TomlTableReader pyproject, DeclaredProjectMetadata backendMetadata) {
     if (!pyproject.has("project")) {
-      return dynamic;
+      return backendMetadata;
     }
     TomlTableReader project = pyproject.table("project");
-    List<String> open = project.strings("dynamic");
+    List<String> dynamicFields = project.strings("dynamic");
 
     PartiallyKnownList<DeclaredRequirement> requirements =
         PartiallyKnownList.of(
             Stream.concat(
                     project.strings("dependencies").stream().map(DeclaredRequirement::parse),
-                    DeclaredRequirement.ofExtras(project.tableAt("optional-dependencies")))
+                    DeclaredRequirement.parseExtrasTable(project.tableAt("optional-dependencies")))
                 .toList());
     PartiallyKnownList<String> entryPoints =
         PartiallyKnownList.of(
@@ -61,32 +62,47 @@ public record DeclaredProjectMetadata(
                     EntryPoints.toLines(project.tableAt("entry-points")))
                 .flatMap(Function.identity())
                 .toList());
-    boolean always = open.contains("dependencies");
-    boolean optional = open.contains("optional-dependencies");
-    PartiallyKnownList<DeclaredRequirement> more =
-        dynamic.requirements.flatMap(
-            line -> Stream.of(line).filter(_ -> line.isOptional() ? optional : always));
+    boolean areDependenciesDynamic = dynamicFields.contains("dependencies");
+    boolean areExtrasDynamic = dynamicFields.contains("optional-dependencies");
+    PartiallyKnownList<DeclaredRequirement> additionalRequirements =
+        backendMetadata.requirements.flatMap(requirement ->
+            Stream.of(requirement)
+                .filter(_ -> requirement.isOptional() ? areExtrasDynamic : areDependenciesDynamic));
     return new DeclaredProjectMetadata(
-        project.optionalString("name").or(dynamic::name),
-        open.contains("version") ? dynamic.version : project.optionalString("version"),
-        open.contains("requires-python")
-            ? dynamic.pythons
-            : project.optionalString("requires-python").flatMap(DeclaredRequirement::specifiers),
-        requirements.plus(always ? more : more.closed()),
-        Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(open::contains)
-            ? entryPoints.plus(dynamic.entryPoints)
+        project.optionalString("name").or(backendMetadata::name),
+        dynamicFields.contains("version")
+            ? backendMetadata.version
+            : project.optionalString("version"),
+        dynamicFields.contains("requires-python")
+            ? backendMetadata.requiresPython
+            : project
+                .optionalString("requires-python")
+                .flatMap(DeclaredRequirement::tryParseSpecifiers),
+        requirements.plus(
+            areDependenciesDynamic
+                ? additionalRequirements
+                : additionalRequirements.withoutUnknownItems()),
+        Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(dynamicFields::contains)
+            ? entryPoints.plus(backendMetadata.entryPoints)
             : entryPoints,
-        optional && (dynamic.openExtras || more.open()));
+        areExtrasDynamic
+            && (backendMetadata.hasDynamicExtras || additionalRequirements.mayHaveUnknownItems()));
   }
 
-  DeclaredProjectMetadata plus(
-      PartiallyKnownList<DeclaredRequirement> more, PartiallyKnownList<String> points) {
+  DeclaredProjectMetadata withAdditional(
+      PartiallyKnownList<DeclaredRequirement> additionalRequirements,
+      PartiallyKnownList<String> additionalEntryPoints) {
     return new DeclaredProjectMetadata(
-        name, version, pythons, requirements.plus(more), entryPoints.plus(points), openExtras);
+        name,
+        version,
+        requiresPython,
+        requirements.plus(additionalRequirements),
+        entryPoints.plus(additionalEntryPoints),
+        hasDynamicExtras);
   }
 
   DeclaredProjectMetadata withoutVersion() {
     return new DeclaredProjectMetadata(
-        name, Optional.empty(), pythons, requirements, entryPoints, openExtras);
+        name, Optional.empty(), requiresPython, requirements, entryPoints, hasDynamicExtras);
   }
 }

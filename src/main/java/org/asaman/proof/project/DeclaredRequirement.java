@@ -18,51 +18,59 @@ import org.asaman.formats.toml.TomlTableReader;
 /// One requirement of a project.
 ///
 /// @param text as a report shows it
-/// @param target the name, extras and URL; the whole line if that cannot be read
-/// @param versions any of these
+/// @param requiredPackage the name, extras and URL; the whole line if that cannot be read
+/// @param versionAlternatives any of these
 /// @param markers all of these must hold
 public record DeclaredRequirement(
-    String text, Target target, List<VersionSpecifierSet> versions, List<Marker> markers) {
+    String text,
+    RequiredPackage requiredPackage,
+    List<VersionSpecifierSet> versionAlternatives,
+    List<Marker> markers) {
   /// What is required.
-  public record Target(String name, Set<String> extras, String url) {}
+  public record RequiredPackage(String name, Set<String> extras, String url) {}
 
   public static DeclaredRequirement parse(String line) {
     String text = line.strip();
     try {
-      Requirement parsed = Requirement.parse(text);
+      Requirement requirement = Requirement.parse(text);
       return new DeclaredRequirement(
           text,
-          new Target(
-              parsed.name().value(),
-              parsed.extras().stream().map(ProjectName::normalize).collect(Collectors.toSet()),
-              parsed.url().orElse("")),
-          List.of(parsed.specifier()),
-          parsed.marker().stream().map(DeclaredRequirement::normal).toList());
+          new RequiredPackage(
+              requirement.name().value(),
+              requirement.extras().stream().map(ProjectName::normalize).collect(Collectors.toSet()),
+              requirement.url().orElse("")),
+          List.of(requirement.specifier()),
+          requirement.marker().stream().map(DeclaredRequirement::normalizeMarker).toList());
     } catch (IllegalArgumentException _) {
-      return new DeclaredRequirement(text, new Target(text, Set.of(), ""), List.of(), List.of());
+      return new DeclaredRequirement(
+          text, new RequiredPackage(text, Set.of(), ""), List.of(), List.of());
     }
   }
 
   /// uv writes `platform_system` as the `sys_platform` that means the same.
-  private static Marker normal(Marker marker) {
+  private static Marker normalizeMarker(Marker marker) {
     return switch (marker) {
-      case Marker.Compound(List<Marker> parts, List<String> words) ->
-          new Marker.Compound(parts.stream().map(DeclaredRequirement::normal).toList(), words);
-      case Marker.Comparison one
-          when variable(one).equals("platform_system")
-              && one.operator().matches("==|!=")
-              && literal(one).matches("Windows|Darwin|Linux|AIX|Emscripten|Android") ->
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          new Marker.Compound(
+              operands.stream().map(DeclaredRequirement::normalizeMarker).toList(), operators);
+      case Marker.Comparison comparison
+          when variableNameOf(comparison).equals("platform_system")
+              && comparison.operator().matches("==|!=")
+              && literalValueOf(comparison)
+                  .matches("Windows|Darwin|Linux|AIX|Emscripten|Android") ->
           Marker.parse(
               "sys_platform %s '%s'"
                   .formatted(
-                      one.operator(),
-                      literal(one).replace("Windows", "win32").toLowerCase(Locale.ROOT)));
-      case Marker.Comparison one -> one;
+                      comparison.operator(),
+                      literalValueOf(comparison)
+                          .replace("Windows", "win32")
+                          .toLowerCase(Locale.ROOT)));
+      case Marker.Comparison comparison -> comparison;
     };
   }
 
   /// The lines of a requirements file, without comments and options.
-  static Stream<DeclaredRequirement> lines(String text) {
+  static Stream<DeclaredRequirement> parseRequirementsFile(String text) {
     return text.replace("\\\n", " ")
         .lines()
         .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
@@ -72,64 +80,67 @@ public record DeclaredRequirement(
 
   /// The requirements of a table of extras.
   ///
-  /// @param reader gives those of one item of an extra's list
-  static Stream<DeclaredRequirement> ofExtras(
-      TomlTableReader extras, Function<String, Stream<DeclaredRequirement>> reader) {
-    return extras.keys().stream()
+  /// @param itemParser gives those of one item of an extra's list
+  static Stream<DeclaredRequirement> parseExtrasTable(
+      TomlTableReader extrasTable, Function<String, Stream<DeclaredRequirement>> itemParser) {
+    return extrasTable.keys().stream()
         .flatMap(extra ->
-            extras.strings(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));
+            extrasTable.strings(extra).stream()
+                .flatMap(itemParser)
+                .map(requirement -> requirement.forExtra(extra)));
   }
 
-  static Stream<DeclaredRequirement> ofExtras(TomlTableReader extras) {
-    return ofExtras(extras, line -> Stream.of(parse(line)));
+  static Stream<DeclaredRequirement> parseExtrasTable(TomlTableReader extrasTable) {
+    return parseExtrasTable(extrasTable, line -> Stream.of(parse(line)));
   }
 
   /// Reads `requires.txt` of an egg-info folder.
-  public static List<DeclaredRequirement> ofEgg(String text) {
-    List<DeclaredRequirement> all = new ArrayList<>();
+  public static List<DeclaredRequirement> parseEggRequiresTxt(String text) {
+    List<DeclaredRequirement> requirements = new ArrayList<>();
     String section = "";
     for (String line : text.lines().map(String::strip).toList()) {
       if (line.startsWith("[") && line.endsWith("]")) {
         section = line.substring(1, line.length() - 1);
       } else if (!line.isEmpty()) {
-        all.add(parse(line).forExtra(section));
+        requirements.add(parse(line).forExtra(section));
       }
     }
-    return all;
+    return requirements;
   }
 
-  public static Optional<VersionSpecifierSet> specifiers(String text) {
+  public static Optional<VersionSpecifierSet> tryParseSpecifiers(String text) {
     return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(text));
   }
 
   /// @param key an extra, a marker after a colon, or both
   DeclaredRequirement forExtra(String key) {
     String[] parts = key.split(":", 2);
-    return when(parts.length > 1 ? parts[1] : "")
-        .when(parts[0].isBlank() ? "" : "extra == '" + parts[0].strip().replace(' ', '_') + "'");
+    return withMarker(parts.length > 1 ? parts[1] : "")
+        .withMarker(
+            parts[0].isBlank() ? "" : "extra == '" + parts[0].strip().replace(' ', '_') + "'");
   }
 
-  DeclaredRequirement when(String marker) {
+  DeclaredRequirement withMarker(String marker) {
     try {
-      return marker.isBlank() ? this : when(normal(Marker.parse(marker)));
+      return marker.isBlank() ? this : withMarker(normalizeMarker(Marker.parse(marker)));
     } catch (IllegalArgumentException _) {
-      return new DeclaredRequirement(text, target, List.of(), markers);
+      return new DeclaredRequirement(text, requiredPackage, List.of(), markers);
     }
   }
 
-  DeclaredRequirement when(Marker marker) {
+  DeclaredRequirement withMarker(Marker marker) {
     return new DeclaredRequirement(
         text + (markers.isEmpty() ? "; " : " and ") + marker,
-        target,
-        versions,
+        requiredPackage,
+        versionAlternatives,
         Stream.concat(markers.stream(), Stream.of(marker)).toList());
   }
 
   /// The extras that its markers name.
   public Stream<String> extras() {
     return comparisons()
-        .filter(one -> variable(one).equals("extra"))
-        .map(DeclaredRequirement::literal);
+        .filter(comparison -> variableNameOf(comparison).equals("extra"))
+        .map(DeclaredRequirement::literalValueOf);
   }
 
   /// Whether some installation without extras may need it.
@@ -139,17 +150,19 @@ public record DeclaredRequirement(
 
   private static boolean mayHoldWithoutExtras(Marker marker) {
     return switch (marker) {
-      case Marker.Comparison one ->
-          !variable(one).equals("extra") || !one.operator().equals("==") || literal(one).isEmpty();
-      case Marker.Compound(List<Marker> parts, List<String> words) ->
-          words.contains("or")
-              ? parts.stream().anyMatch(DeclaredRequirement::mayHoldWithoutExtras)
-              : parts.stream().allMatch(DeclaredRequirement::mayHoldWithoutExtras);
+      case Marker.Comparison comparison ->
+          !variableNameOf(comparison).equals("extra")
+              || !comparison.operator().equals("==")
+              || literalValueOf(comparison).isEmpty();
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          operators.contains("or")
+              ? operands.stream().anyMatch(DeclaredRequirement::mayHoldWithoutExtras)
+              : operands.stream().allMatch(DeclaredRequirement::mayHoldWithoutExtras);
     };
   }
 
-  boolean isReadable() {
-    return !versions.isEmpty();
+  boolean isValid() {
+    return !versionAlternatives.isEmpty();
   }
 
   boolean isOptional() {
@@ -162,17 +175,17 @@ public record DeclaredRequirement(
 
   private static Stream<Marker.Comparison> comparisons(Marker marker) {
     return switch (marker) {
-      case Marker.Comparison one -> Stream.of(one);
-      case Marker.Compound(List<Marker> parts, _) ->
-          parts.stream().flatMap(DeclaredRequirement::comparisons);
+      case Marker.Comparison comparison -> Stream.of(comparison);
+      case Marker.Compound(List<Marker> operands, _) ->
+          operands.stream().flatMap(DeclaredRequirement::comparisons);
     };
   }
 
-  static String variable(Marker.Comparison one) {
-    return (one.left().isVariable() ? one.left() : one.right()).text();
+  static String variableNameOf(Marker.Comparison comparison) {
+    return (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
   }
 
-  static String literal(Marker.Comparison one) {
-    return (one.left().isVariable() ? one.right() : one.left()).text();
+  static String literalValueOf(Marker.Comparison comparison) {
+    return (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
   }
 }

@@ -17,61 +17,65 @@ public record EggInfoMetadata(
     PackageMetadataHeaders pkgInfo,
     List<DeclaredRequirement> requirements,
     List<String> entryPoints) {
-  public static EggInfoMetadata of(StaticallyAnalyzedProject project) {
+  public static EggInfoMetadata read(StaticallyAnalyzedProject project) {
     FileTree files = project.files();
     if (files instanceof CommitFileTree) {
       return new EggInfoMetadata(new PackageMetadataHeaders(List.of()), List.of(), List.of());
     }
     PackageMetadataHeaders pkgInfo =
-        PackageMetadataHeaders.parse(files.content("PKG-INFO").orElse(new byte[0]));
-    Optional<String> folder =
+        PackageMetadataHeaders.parse(files.readBytes("PKG-INFO").orElse(new byte[0]));
+    Optional<String> eggInfoDirectory =
         files.paths().stream()
             .filter(path -> project.mayUseSetuptools() && path.endsWith(".egg-info/PKG-INFO"))
-            .map(ArchiveMemberPaths::folder)
-            .filter(path -> isOf(project.release(), path))
+            .map(ArchiveMemberPaths::parentDirectory)
+            .filter(path -> isEggInfoOfRelease(project.release(), path))
             .min(Comparator.comparingInt(String::length));
-    List<DeclaredRequirement> listed =
+    List<DeclaredRequirement> requiresDist =
         pkgInfo.values("Requires-Dist").stream()
             .map(line -> DeclaredRequirement.parse(line.replace("\n", "")))
             .toList();
     return new EggInfoMetadata(
         pkgInfo,
-        listed.isEmpty()
-            ? DeclaredRequirement.ofEgg(
-                folder.map(path -> files.text(path + "requires.txt")).orElse(""))
-            : listed,
+        requiresDist.isEmpty()
+            ? DeclaredRequirement.parseEggRequiresTxt(
+                eggInfoDirectory.map(path -> files.readText(path + "requires.txt")).orElse(""))
+            : requiresDist,
         EntryPoints.parseLeniently(
-                folder.map(path -> files.text(path + "entry_points.txt")).orElse(""))
+                eggInfoDirectory.map(path -> files.readText(path + "entry_points.txt")).orElse(""))
             .toList());
   }
 
-  static boolean isOf(Release release, String folder) {
-    return ProjectName.normalize(ArchiveMemberPaths.name(ArchiveMemberPaths.normal(folder)))
+  static boolean isEggInfoOfRelease(Release release, String eggInfoDirectory) {
+    return ProjectName.normalize(
+            ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(eggInfoDirectory)))
         .equals(release.name() + "-egg-info");
   }
 
   /// Fills in what the settings leave open.
-  public DeclaredProjectMetadata complete(DeclaredProjectMetadata declared) {
+  public DeclaredProjectMetadata fillDynamicFields(DeclaredProjectMetadata declaredMetadata) {
     return new DeclaredProjectMetadata(
-        declared.name(),
-        declared.version(),
-        declared
-            .pythons()
+        declaredMetadata.name(),
+        declaredMetadata.version(),
+        declaredMetadata
+            .requiresPython()
             .or(() ->
-                DeclaredRequirement.specifiers(
+                DeclaredRequirement.tryParseSpecifiers(
                     String.join(",", pkgInfo.values("Requires-Python")))),
-        complete(declared.requirements(), requirements)
+        appendIfIncomplete(declaredMetadata.requirements(), requirements)
             .plus(
                 PartiallyKnownList.of(
                     requirements.stream()
-                        .filter(line -> declared.openExtras() && line.isOptional())
-                        .map(line -> line.when("extra != ''"))
+                        .filter(requirement ->
+                            declaredMetadata.hasDynamicExtras() && requirement.isOptional())
+                        .map(requirement -> requirement.withMarker("extra != ''"))
                         .toList())),
-        complete(declared.entryPoints(), entryPoints));
+        appendIfIncomplete(declaredMetadata.entryPoints(), entryPoints));
   }
 
-  private static <T> PartiallyKnownList<T> complete(
-      PartiallyKnownList<T> declared, List<T> stated) {
-    return declared.open() ? declared.plus(PartiallyKnownList.of(stated)) : declared;
+  private static <T> PartiallyKnownList<T> appendIfIncomplete(
+      PartiallyKnownList<T> declaredValues, List<T> generatedValues) {
+    return declaredValues.mayHaveUnknownItems()
+        ? declaredValues.plus(PartiallyKnownList.of(generatedValues))
+        : declaredValues;
   }
 }

@@ -10,55 +10,68 @@ import org.asaman.formats.wheel.EntryPoints;
 /// flit installs one module or package whole, and a folder of external data.
 final class FlitBackendSimulator implements BuildBackendSimulator {
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TrackingProjectFileReader folder = build.folder();
-    TomlTableReader flit = build.pyproject().tableAt("tool.flit");
-    TomlTableReader old = flit.tableAt("metadata");
-    String name =
-        build.name().replaceFirst("-stubs$", "").replace('-', '_')
-            + (build.name().endsWith("-stubs") ? "-stubs" : "");
-    String module =
-        flit.tableAt("module")
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    TomlTableReader flitSettings = context.pyproject().tableAt("tool.flit");
+    TomlTableReader legacyMetadata = flitSettings.tableAt("metadata");
+    String defaultModuleName =
+        context.projectName().replaceFirst("-stubs$", "").replace('-', '_')
+            + (context.projectName().endsWith("-stubs") ? "-stubs" : "");
+    String modulePath =
+        flitSettings
+            .tableAt("module")
             .optionalString("name")
-            .or(() -> old.optionalString("module"))
-            .orElse(name)
+            .or(() -> legacyMetadata.optionalString("module"))
+            .orElse(defaultModuleName)
             .replace('.', '/');
-    build
-        .findModule(module)
+    context
+        .findModule(modulePath)
         .ifPresent(path ->
-            build.copy(
+            context.addFilesToWheel(
                 path,
-                module + (path.endsWith(".py") ? ".py" : ""),
+                modulePath + (path.endsWith(".py") ? ".py" : ""),
                 file -> !BuildSimulationContext.isBytecode(file)));
-    flit.tableAt("external-data")
+    flitSettings
+        .tableAt("external-data")
         .optionalString("directory")
-        .ifPresent(data -> build.copy(data, ".data/data", file -> !file.contains("/__pycache__/")));
-    List<BoundedGlobMatcher> excluded =
-        flit.tableAt("sdist").strings("exclude").stream().map(folder::pattern).toList();
-    build.plan().unpacked = path -> excluded.stream().anyMatch(glob -> glob.covers(path));
+        .ifPresent(dataDirectory ->
+            context.addFilesToWheel(
+                dataDirectory, ".data/data", file -> !file.contains("/__pycache__/")));
+    List<BoundedGlobMatcher> sdistExcludes =
+        flitSettings.tableAt("sdist").strings("exclude").stream()
+            .map(projectFiles::compileGlob)
+            .toList();
+    context.predictedContents().sdistOmissionFilter =
+        path -> sdistExcludes.stream().anyMatch(glob -> glob.matchesPathOrAncestor(path));
 
-    return DeclaredProjectMetadata.of(
-        build.pyproject(),
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(),
         new DeclaredProjectMetadata(
-            old.optionalString("dist-name").or(() -> old.optionalString("module")),
+            legacyMetadata
+                .optionalString("dist-name")
+                .or(() -> legacyMetadata.optionalString("module")),
             Optional.empty(),
-            old.optionalString("requires-python").flatMap(DeclaredRequirement::specifiers),
+            legacyMetadata
+                .optionalString("requires-python")
+                .flatMap(DeclaredRequirement::tryParseSpecifiers),
             PartiallyKnownList.of(
                 Stream.of(
-                        old.strings("requires").stream().map(DeclaredRequirement::parse),
-                        old.strings("dev-requires").stream()
+                        legacyMetadata.strings("requires").stream().map(DeclaredRequirement::parse),
+                        legacyMetadata.strings("dev-requires").stream()
                             .map(line -> DeclaredRequirement.parse(line).forExtra("dev")),
-                        DeclaredRequirement.ofExtras(old.tableAt("requires-extra")))
+                        DeclaredRequirement.parseExtrasTable(
+                            legacyMetadata.tableAt("requires-extra")))
                     .flatMap(Function.identity())
                     .toList()),
             PartiallyKnownList.of(
                 Stream.of(
                         EntryPoints.toLines(
-                            "console_scripts", flit.tableAt("scripts").toStringMap()),
-                        EntryPoints.toLines(flit.tableAt("entrypoints")),
+                            "console_scripts", flitSettings.tableAt("scripts").toStringMap()),
+                        EntryPoints.toLines(flitSettings.tableAt("entrypoints")),
                         EntryPoints.parseLeniently(
-                            folder.text(
-                                old.optionalString("entry-points-file")
+                            projectFiles.readText(
+                                legacyMetadata
+                                    .optionalString("entry-points-file")
                                     .orElse("entry_points.txt"))))
                     .flatMap(Function.identity())
                     .toList())));

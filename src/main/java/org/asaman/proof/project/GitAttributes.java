@@ -14,101 +14,110 @@ import org.asaman.proof.tree.CommitFileTree;
 
 /// What the `.gitattributes` files of a project's folder, and of those around it, say of a path.
 public final class GitAttributes {
-  private static final String FILE = ".gitattributes";
-  private static final String MACRO = "[attr]";
-  private static final String SET = "true";
-  private static final Pattern LINE =
+  private static final String FILE_NAME = ".gitattributes";
+  private static final String MACRO_PREFIX = "[attr]";
+  private static final String VALUE_WHEN_SET = "true";
+  private static final Pattern LINE_PATTERN =
       Pattern.compile("\\s*+(?:\"([^\"]*+)\"|([^\\s#!]\\S*+))\\s++(\\S.*+)");
 
-  private record Line(BoundedGlobMatcher glob, boolean foldersOnly, List<String> words) {}
+  private record AttributeRule(
+      BoundedGlobMatcher glob, boolean directoriesOnly, List<String> attributes) {}
 
-  private final TrackingProjectFileReader folder;
-  private final Map<String, List<Line>> files = new HashMap<>();
+  private final TrackingProjectFileReader projectFiles;
+  private final Map<String, List<AttributeRule>> rulesByDirectory = new HashMap<>();
   private final Map<String, List<String>> macros =
       new HashMap<>(Map.of("binary", List.of("-text")));
 
-  GitAttributes(TrackingProjectFileReader folder) {
-    this.folder = folder;
+  GitAttributes(TrackingProjectFileReader projectFiles) {
+    this.projectFiles = projectFiles;
   }
 
   /// The value of an attribute of a file; `true` if it is only set, and `false` if it is unset.
-  public Optional<String> value(String path, String name) {
-    return inRepository(place(path), name);
+  public Optional<String> findValue(String path, String attributeName) {
+    return resolveAttribute(toRepositoryPath(path), attributeName);
   }
 
-  public boolean isSet(String path, String name) {
-    return value(path, name).equals(Optional.of(SET));
+  public boolean isSet(String path, String attributeName) {
+    return findValue(path, attributeName).equals(Optional.of(VALUE_WHEN_SET));
   }
 
   /// Whether `git archive` leaves out a file, or a folder around it.
-  boolean isUnexported(String path) {
-    String place = place(path);
-    return Stream.concat(Stream.of(place), ArchiveMemberPaths.above(place).stream())
-        .anyMatch(one -> inRepository(one, "export-ignore").equals(Optional.of(SET)));
+  boolean isExportIgnored(String path) {
+    String repositoryPath = toRepositoryPath(path);
+    return Stream.concat(
+            Stream.of(repositoryPath),
+            ArchiveMemberPaths.ancestorDirectories(repositoryPath).stream())
+        .anyMatch(pathOrAncestor ->
+            resolveAttribute(pathOrAncestor, "export-ignore").equals(Optional.of(VALUE_WHEN_SET)));
   }
 
-  private String place(String path) {
-    return folder.tree instanceof CommitFileTree commit ? commit.place(path) : path;
+  private String toRepositoryPath(String path) {
+    return projectFiles.tree instanceof CommitFileTree commit
+        ? commit.toRepositoryPath(path)
+        : path;
   }
 
   /// The last line decides, and an inner file outweighs an outer one.
-  private synchronized Optional<String> inRepository(String path, String name) {
+  private synchronized Optional<String> resolveAttribute(String path, String attributeName) {
     Optional<String> value = Optional.empty();
-    for (String outer : ArchiveMemberPaths.above(path).reversed()) {
-      for (Line line : files.computeIfAbsent(outer, this::read)) {
-        List<String> words =
-            line.words().stream()
-                .flatMap(word ->
-                    Stream.concat(Stream.of(word), macros.getOrDefault(word, List.of()).stream()))
-                .filter(word ->
-                    word.startsWith(name + "=")
-                        || word.equals(name)
-                        || word.equals("-" + name)
-                        || word.equals("!" + name))
+    for (String directory : ArchiveMemberPaths.ancestorDirectories(path).reversed()) {
+      for (AttributeRule rule : rulesByDirectory.computeIfAbsent(directory, this::readRules)) {
+        List<String> attributes =
+            rule.attributes().stream()
+                .flatMap(attribute ->
+                    Stream.concat(
+                        Stream.of(attribute), macros.getOrDefault(attribute, List.of()).stream()))
+                .filter(attribute ->
+                    attribute.startsWith(attributeName + "=")
+                        || attribute.equals(attributeName)
+                        || attribute.equals("-" + attributeName)
+                        || attribute.equals("!" + attributeName))
                 .toList();
-        folder.spend(100);
-        if (!words.isEmpty()
-            && (path.endsWith("/") || !line.foldersOnly())
-            && line.glob().matches(path.substring(outer.length()))) {
+        projectFiles.consumeSteps(100);
+        if (!attributes.isEmpty()
+            && (path.endsWith("/") || !rule.directoriesOnly())
+            && rule.glob().matches(path.substring(directory.length()))) {
           value =
-              Optional.of(words.getLast())
-                  .filter(word -> !word.startsWith("!"))
-                  .map(word ->
-                      word.equals(name)
-                          ? SET
-                          : word.startsWith("-") ? "false" : word.substring(name.length() + 1));
+              Optional.of(attributes.getLast())
+                  .filter(attribute -> !attribute.startsWith("!"))
+                  .map(attribute ->
+                      attribute.equals(attributeName)
+                          ? VALUE_WHEN_SET
+                          : attribute.startsWith("-")
+                              ? "false"
+                              : attribute.substring(attributeName.length() + 1));
         }
       }
     }
     return value;
   }
 
-  private List<Line> read(String outer) {
+  private List<AttributeRule> readRules(String directory) {
     String text =
-        folder.tree instanceof CommitFileTree commit
-            ? commit.textAt(outer + FILE)
-            : folder.tree.text(outer + FILE);
-    List<Line> lines = new ArrayList<>();
+        projectFiles.tree instanceof CommitFileTree commit
+            ? commit.readRepositoryText(directory + FILE_NAME)
+            : projectFiles.tree.readText(directory + FILE_NAME);
+    List<AttributeRule> rules = new ArrayList<>();
     // Git too skips longer lines.
-    for (Matcher line :
+    for (Matcher lineMatcher :
         text.lines()
-            .filter(one -> one.length() < 2048)
-            .map(LINE::matcher)
+            .filter(line -> line.length() < 2048)
+            .map(LINE_PATTERN::matcher)
             .filter(Matcher::matches)
             .toList()) {
-      String pattern = Objects.requireNonNullElse(line.group(1), line.group(2));
+      String pattern = Objects.requireNonNullElse(lineMatcher.group(1), lineMatcher.group(2));
       String path = pattern.replaceFirst("/$", "");
-      List<String> words = Stream.of(line.group(3).split("\\s+")).limit(20).toList();
-      if (!pattern.startsWith(MACRO)) {
-        lines.add(
-            new Line(
-                folder.pattern(path.contains("/") ? path : "**/" + path),
+      List<String> attributes = Stream.of(lineMatcher.group(3).split("\\s+")).limit(20).toList();
+      if (!pattern.startsWith(MACRO_PREFIX)) {
+        rules.add(
+            new AttributeRule(
+                projectFiles.compileGlob(path.contains("/") ? path : "**/" + path),
                 pattern.endsWith("/"),
-                words));
-      } else if (outer.isEmpty()) {
-        macros.put(pattern.substring(MACRO.length()), words);
+                attributes));
+      } else if (directory.isEmpty()) {
+        macros.put(pattern.substring(MACRO_PREFIX.length()), attributes);
       }
     }
-    return lines;
+    return rules;
   }
 }

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Patterns in the form of `.gitignore`, as hatchling's library `pathspec` applies them.
-record GitignorePatterns(List<Line> lines) {
-  record Line(BoundedGlobMatcher glob, boolean negated, boolean foldersOnly) {}
+record GitignorePatterns(List<IgnoreRule> rules) {
+  record IgnoreRule(BoundedGlobMatcher glob, boolean isNegated, boolean directoriesOnly) {}
 
-  static GitignorePatterns of(Stream<String> patterns, TrackingProjectFileReader folder) {
+  static GitignorePatterns parse(Stream<String> patterns, TrackingProjectFileReader projectFiles) {
     return new GitignorePatterns(
         patterns
             .map(String::stripTrailing)
             .filter(line -> !line.startsWith("#") && !line.matches("!?/*"))
             .map(line -> {
               String path = line.replaceFirst("^!", "").replaceFirst("/$", "");
-              return new Line(
-                  folder.pattern(path.contains("/") ? path : "**/" + path),
+              return new IgnoreRule(
+                  projectFiles.compileGlob(path.contains("/") ? path : "**/" + path),
                   line.startsWith("!"),
                   line.endsWith("/"));
             })
@@ -30,25 +30,27 @@ record GitignorePatterns(List<Line> lines) {
   }
 
   /// Since `pathspec` 1.0, no pattern for a folder outweighs one that names the file.
-  boolean matchesInAllVersions(String path) {
+  boolean matchesInAllPathspecVersions(String path) {
     return matches(path, false) && matches(path, true);
   }
 
-  private boolean matches(String path, boolean nameWins) {
+  private boolean matches(String path, boolean fileMatchTakesPrecedence) {
     int depth = path.split("/").length;
-    boolean matches = false;
-    boolean byName = false;
-    for (Line line : lines) {
-      BitSet ends = line.glob().ends(path);
-      int first = ends.nextSetBit(1);
-      if (ends.get(depth) && (!line.foldersOnly() || path.endsWith("/"))) {
-        matches = !line.negated();
-        byName = true;
-      } else if (first > 0 && first < depth && (!byName || !(nameWins || line.negated()))) {
-        matches = !line.negated();
-        byName = false;
+    boolean isMatch = false;
+    boolean matchedFileDirectly = false;
+    for (IgnoreRule rule : rules) {
+      BitSet matchingDepths = rule.glob().findMatchingDepths(path);
+      int firstMatchingDepth = matchingDepths.nextSetBit(1);
+      if (matchingDepths.get(depth) && (!rule.directoriesOnly() || path.endsWith("/"))) {
+        isMatch = !rule.isNegated();
+        matchedFileDirectly = true;
+      } else if (firstMatchingDepth > 0
+          && firstMatchingDepth < depth
+          && (!matchedFileDirectly || !(fileMatchTakesPrecedence || rule.isNegated()))) {
+        isMatch = !rule.isNegated();
+        matchedFileDirectly = false;
       }
     }
-    return matches;
+    return isMatch;
   }
 }

@@ -19,28 +19,30 @@ import org.asaman.proof.tree.SdistFileTree;
 /// hatchling reads `[tool.hatch]`, `hatch.toml`, `.gitignore` and `.hgignore`.
 final class HatchlingBackendSimulator implements BuildBackendSimulator {
   /// These hooks write a version file or a description, and nothing else.
-  private static final Set<String> PLAIN_HOOKS =
+  private static final Set<String> METADATA_ONLY_HOOKS =
       Set.of(
           "vcs", "version", "fancy-pypi-readme", "docstring-description", "versioningit-onbuild");
 
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TomlTableReader file = build.folder().toml("hatch.toml");
-    TomlTableReader settings = section(file, build.pyproject(), "build");
-    HatchlingFileSelector wheel = new HatchlingFileSelector(build, settings, "wheel", false);
-    PredictedWheelContents plan = build.plan();
-    Map<String, String> selected = wheel.selected();
-    selected.forEach(plan::install);
-    if (wheel.hasExceptions()) {
-      new HatchlingFileSelector(build, settings, "wheel", true)
-          .selected()
-          .forEach(
-              (path, source) -> plan.install(path, source, PredictedWheelContents.Need.OPTIONAL));
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TomlTableReader hatchToml = context.projectFiles().readToml("hatch.toml");
+    TomlTableReader buildSettings = readHatchSection(hatchToml, context.pyproject(), "build");
+    HatchlingFileSelector wheelSelector =
+        new HatchlingFileSelector(context, buildSettings, "wheel", false);
+    PredictedWheelContents predictedContents = context.predictedContents();
+    Map<String, String> selectedFiles = wheelSelector.selectFiles();
+    selectedFiles.forEach(predictedContents::addFile);
+    if (wheelSelector.hasNegatedExcludes()) {
+      new HatchlingFileSelector(context, buildSettings, "wheel", true)
+          .selectFiles()
+          .forEach((path, source) ->
+              predictedContents.addFile(
+                  path, source, PredictedWheelContents.ExpectedPresence.OPTIONAL));
     }
-    if (build.folder().tree instanceof SdistFileTree
-        && Stream.of("sources", "packages").noneMatch(settings.tableAt("targets.sdist")::has)
-        && selected.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
-      installMoved(build, settings, wheel);
+    if (context.projectFiles().tree instanceof SdistFileTree
+        && Stream.of("sources", "packages").noneMatch(buildSettings.tableAt("targets.sdist")::has)
+        && selectedFiles.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
+      addFilesFromOriginalLayout(context, buildSettings, wheelSelector);
     }
     Map.of(
             "shared-data",
@@ -49,114 +51,136 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
             ".data/scripts/",
             "extra-metadata",
             ".dist-info/extra_metadata/")
-        .forEach((key, place) ->
-            wheel
-                .explicit(settings.tableAt("targets.wheel." + key).toStringMap())
-                .forEach((path, source) -> plan.install(place + path, source)));
-    Supplier<Set<String>> packed =
+        .forEach((key, wheelDirectory) ->
+            wheelSelector
+                .selectExplicitPaths(buildSettings.tableAt("targets.wheel." + key).toStringMap())
+                .forEach(
+                    (path, source) -> predictedContents.addFile(wheelDirectory + path, source)));
+    Supplier<Set<String>> sdistFiles =
         new Lazy<>(() ->
             new HashSet<>(
-                new HatchlingFileSelector(build, settings, "sdist", false).selected().values()));
-    plan.unpacked = path -> !packed.get().contains(path);
-    for (TomlTableReader hooks :
-        List.of(settings.tableAt("hooks"), settings.tableAt("targets.wheel.hooks"))) {
-      hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
+                new HatchlingFileSelector(context, buildSettings, "sdist", false)
+                    .selectFiles()
+                    .values()));
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
+    for (TomlTableReader buildHooks :
+        List.of(buildSettings.tableAt("hooks"), buildSettings.tableAt("targets.wheel.hooks"))) {
+      buildHooks.keys().forEach(name -> hook(context, name, buildHooks.table(name)));
     }
-    plan.versionFiles.stream()
-        .filter(build.folder()::has)
+    predictedContents.versionFiles.stream()
+        .filter(context.projectFiles()::hasFile)
         .forEach(path ->
-            plan.install(wheel.installed(path), path, PredictedWheelContents.Need.OPTIONAL));
-    List.copyOf(plan.versionFiles).forEach(path -> plan.versionFiles.add(wheel.installed(path)));
-    if (plan.isOpen()) {
-      if (plan.files().isEmpty()) {
-        ConventionalPackageLayout.install(build);
+            predictedContents.addFile(
+                wheelSelector.toArchivePath(path),
+                path,
+                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+    List.copyOf(predictedContents.versionFiles)
+        .forEach(path -> predictedContents.versionFiles.add(wheelSelector.toArchivePath(path)));
+    if (predictedContents.isIncomplete()) {
+      if (predictedContents.files().isEmpty()) {
+        ConventionalPackageLayout.addDiscoveredPackages(context);
       }
-      plan.widen(build.folder(), path -> !wheel.isExcludedByName(path));
+      predictedContents.addOptionalPackageFiles(
+          context.projectFiles(), path -> !wheelSelector.isExplicitlyExcluded(path));
     }
-    TomlTableReader hooks = section(file, build.pyproject(), "metadata").tableAt("hooks");
-    if (hooks.has("custom")) {
-      build.code().add(hooks.tableAt("custom").optionalString("path").orElse("hatch_build.py"));
+    TomlTableReader metadataHooks =
+        readHatchSection(hatchToml, context.pyproject(), "metadata").tableAt("hooks");
+    if (metadataHooks.has("custom")) {
+      context
+          .buildScripts()
+          .addEntryScript(
+              metadataHooks.tableAt("custom").optionalString("path").orElse("hatch_build.py"));
     }
     DeclaredProjectMetadata metadata =
-        DeclaredProjectMetadata.of(
-            build.pyproject(),
-            DeclaredProjectMetadata.UNKNOWN.plus(
-                listed(build, hooks.tableAt("requirements_txt")), PartiallyKnownList.unknown()));
+        DeclaredProjectMetadata.fromPyproject(
+            context.pyproject(),
+            DeclaredProjectMetadata.UNKNOWN.withAdditional(
+                readRequirementsTxtHook(context, metadataHooks.tableAt("requirements_txt")),
+                PartiallyKnownList.unknown()));
     // A build hook can add requirements too.
-    return build.code().hasLiteral("dependencies")
-        ? metadata.plus(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()))
+    return context.buildScripts().hasStringLiteral("dependencies")
+        ? metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()))
         : metadata;
   }
 
   /// General `sources` and `packages` move the files of the sdist too, so that a build of it misses
   /// them. The published wheel then comes from the former layout.
-  private static void installMoved(
-      BuildSimulationContext build, TomlTableReader settings, HatchlingFileSelector wheel) {
-    FileTree sdist = build.folder().tree;
-    TreeMap<String, String> origins =
-        new TreeMap<>(new HatchlingFileSelector(build, settings, "sdist", false).moved(wheel));
-    sdist.paths().forEach(path -> origins.put(path, path));
-    PathMappedFileTree former = new PathMappedFileTree(sdist, origins);
-    new HatchlingFileSelector(build.withFiles(former), settings, "wheel", false)
-        .selected()
+  private static void addFilesFromOriginalLayout(
+      BuildSimulationContext context,
+      TomlTableReader buildSettings,
+      HatchlingFileSelector wheelSelector) {
+    FileTree sdist = context.projectFiles().tree;
+    TreeMap<String, String> sdistPathByOriginalPath =
+        new TreeMap<>(
+            new HatchlingFileSelector(context, buildSettings, "sdist", false)
+                .findRelocatedFiles(wheelSelector));
+    sdist.paths().forEach(path -> sdistPathByOriginalPath.put(path, path));
+    PathMappedFileTree originalLayout = new PathMappedFileTree(sdist, sdistPathByOriginalPath);
+    new HatchlingFileSelector(context.withFiles(originalLayout), buildSettings, "wheel", false)
+        .selectFiles()
         .forEach((path, source) -> {
-          if (!FileExecutionRisk.runsAtStart(path)) {
-            build.plan().install(path, former.origin(source));
+          if (!FileExecutionRisk.runsAtPythonStartup(path)) {
+            context.predictedContents().addFile(path, originalLayout.originalPath(source));
           }
         });
   }
 
   /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
-  static TomlTableReader section(TomlTableReader file, TomlTableReader pyproject, String name) {
-    return (file.has(name) ? file : pyproject.tableAt("tool.hatch")).tableAt(name);
+  static TomlTableReader readHatchSection(
+      TomlTableReader hatchToml, TomlTableReader pyproject, String name) {
+    return (hatchToml.has(name) ? hatchToml : pyproject.tableAt("tool.hatch")).tableAt(name);
   }
 
-  private static void hook(BuildSimulationContext build, String name, TomlTableReader hook) {
-    PredictedWheelContents plan = build.plan();
-    if (PLAIN_HOOKS.contains(name)) {
+  private static void hook(BuildSimulationContext context, String name, TomlTableReader hook) {
+    PredictedWheelContents predictedContents = context.predictedContents();
+    if (METADATA_ONLY_HOOKS.contains(name)) {
       hook.optionalString(name.equals("version") ? "path" : "version-file")
-          .map(ArchiveMemberPaths::normal)
-          .ifPresent(plan.versionFiles::add);
+          .map(ArchiveMemberPaths::normalize)
+          .ifPresent(predictedContents.versionFiles::add);
       if (name.equals("vcs")) {
-        plan.addVersionTemplate(
+        predictedContents.addVersionTemplate(
             hook.optionalString("version-file"), hook.optionalString("template"));
       }
       return;
     }
-    plan.open();
-    build.code().addPlugIn(name);
+    predictedContents.markIncomplete();
+    context.buildScripts().addPlugin(name);
     if (name.equals("mypyc")) {
-      plan.compiled.mypyc = true;
-      GitignorePatterns included =
-          GitignorePatterns.of(hook.strings("include").stream(), build.folder());
-      GitignorePatterns excluded =
-          GitignorePatterns.of(hook.strings("exclude").stream(), build.folder());
-      plan.files()
+      predictedContents.compileTargets.usesMypyc = true;
+      GitignorePatterns includePatterns =
+          GitignorePatterns.parse(hook.strings("include").stream(), context.projectFiles());
+      GitignorePatterns excludePatterns =
+          GitignorePatterns.parse(hook.strings("exclude").stream(), context.projectFiles());
+      predictedContents
+          .files()
           .forEach((path, entry) ->
-              ArchiveMemberPaths.module(path)
+              ArchiveMemberPaths.toModulePath(path)
                   .filter(_ ->
-                      (included.lines().isEmpty() || included.matches(entry.source()))
-                          && !excluded.matches(entry.source()))
-                  .ifPresent(plan.compiled.fromPython::add));
+                      (includePatterns.rules().isEmpty()
+                              || includePatterns.matches(entry.sourcePath()))
+                          && !excludePatterns.matches(entry.sourcePath()))
+                  .ifPresent(predictedContents.compileTargets.compiledPythonModules::add));
       return;
     }
     if (name.equals("custom")) {
-      build.code().add(hook.optionalString("path").orElse("hatch_build.py"));
+      context.buildScripts().addEntryScript(hook.optionalString("path").orElse("hatch_build.py"));
     }
-    plan.compiled.assumeFromSources(build.folder());
+    predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
   }
 
   /// What the plug-in hatch-requirements-txt reads.
-  private static PartiallyKnownList<DeclaredRequirement> listed(
-      BuildSimulationContext build, TomlTableReader hook) {
-    Function<String, Stream<DeclaredRequirement>> lines =
-        file -> DeclaredRequirement.lines(build.folder().text(file));
+  private static PartiallyKnownList<DeclaredRequirement> readRequirementsTxtHook(
+      BuildSimulationContext context, TomlTableReader hookSettings) {
+    Function<String, Stream<DeclaredRequirement>> requirementsReader =
+        file -> DeclaredRequirement.parseRequirementsFile(context.projectFiles().readText(file));
     return PartiallyKnownList.of(
         Stream.concat(
                 Stream.concat(
-                        hook.strings("files").stream(), hook.stringOrStrings("filename").stream())
-                    .flatMap(lines),
-                DeclaredRequirement.ofExtras(hook.tableAt("optional-dependencies"), lines))
+                        hookSettings.strings("files").stream(),
+                        hookSettings.stringOrStrings("filename").stream())
+                    .flatMap(requirementsReader),
+                DeclaredRequirement.parseExtrasTable(
+                    hookSettings.tableAt("optional-dependencies"), requirementsReader))
             .toList());
   }
 }

@@ -17,224 +17,252 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// The files that hatchling selects for one target. A target's option replaces the general one.
 final class HatchlingFileSelector {
-  private static final Pattern NEVER =
+  private static final Pattern ALWAYS_EXCLUDED_PATTERN =
       Pattern.compile(
           "(^|/)((__pycache__|\\.(venv|git|hg|hatch|tox|nox|ruff_cache|pytest_cache|mypy_cache|pixi))/|\\.(DS_Store|git)$)");
 
-  private final TrackingProjectFileReader folder;
-  private final TomlTableReader general;
-  private final TomlTableReader target;
+  private final TrackingProjectFileReader projectFiles;
+  private final TomlTableReader globalSettings;
+  private final TomlTableReader targetSettings;
   private final List<String> packages;
-  private final List<String> only;
-  private final boolean nothing;
-  private final boolean doubtful;
-  private final GitignorePatterns included;
-  private final GitignorePatterns excluded;
-  private final GitignorePatterns excludedByName;
-  private final GitignorePatterns artifacts;
-  private final Map<String, String> sources = new HashMap<>();
-  private final Set<String> reserved = new HashSet<>();
+  private final List<String> onlyIncludePaths;
+  private final boolean packageDetectionFailed;
+  private final boolean includeVersionDependentFiles;
+  private final GitignorePatterns includePatterns;
+  private final GitignorePatterns excludePatterns;
+  private final GitignorePatterns explicitExcludePatterns;
+  private final GitignorePatterns artifactPatterns;
+  private final Map<String, String> prefixRewrites = new HashMap<>();
+  private final Set<String> forceIncludedPaths = new HashSet<>();
 
-  /// @param doubtful whether to select the files too that only some versions do
+  /// @param includeVersionDependentFiles whether to select the files too that only some versions do
   HatchlingFileSelector(
-      BuildSimulationContext build, TomlTableReader settings, String kind, boolean doubtful) {
-    this.doubtful = doubtful;
-    folder = build.folder();
-    general = settings;
-    target = settings.tableAt("targets." + kind);
-    boolean guess =
-        kind.equals("wheel")
+      BuildSimulationContext context,
+      TomlTableReader settings,
+      String targetName,
+      boolean includeVersionDependentFiles) {
+    this.includeVersionDependentFiles = includeVersionDependentFiles;
+    projectFiles = context.projectFiles();
+    globalSettings = settings;
+    targetSettings = settings.tableAt("targets." + targetName);
+    boolean shouldDetectPackage =
+        targetName.equals("wheel")
             && Stream.of("include", "packages", "only-include")
-                .allMatch(key -> texts(key).isEmpty());
-    List<String> guessed = guess ? guess(build).stream().toList() : List.of();
-    nothing = guess && guessed.isEmpty();
+                .allMatch(key -> readListOption(key).isEmpty());
+    List<String> detectedPackages =
+        shouldDetectPackage ? detectDefaultPackage(context).stream().toList() : List.of();
+    packageDetectionFailed = shouldDetectPackage && detectedPackages.isEmpty();
     packages =
-        (guess ? guessed : texts("packages")).stream().map(ArchiveMemberPaths::normal).toList();
-    only = texts("only-include").isEmpty() ? packages : texts("only-include");
-    included = GitignorePatterns.of(texts("include").stream(), folder);
-    excludedByName = GitignorePatterns.of(texts("exclude").stream(), folder);
-    excluded =
-        GitignorePatterns.of(
-            Stream.of(Stream.of("*.py[cdo]", "/dist"), ignored(), texts("exclude").stream())
+        (shouldDetectPackage ? detectedPackages : readListOption("packages"))
+            .stream().map(ArchiveMemberPaths::normalize).toList();
+    onlyIncludePaths =
+        readListOption("only-include").isEmpty() ? packages : readListOption("only-include");
+    includePatterns = GitignorePatterns.parse(readListOption("include").stream(), projectFiles);
+    explicitExcludePatterns =
+        GitignorePatterns.parse(readListOption("exclude").stream(), projectFiles);
+    excludePatterns =
+        GitignorePatterns.parse(
+            Stream.of(
+                    Stream.of("*.py[cdo]", "/dist"),
+                    readVcsIgnorePatterns(),
+                    readListOption("exclude").stream())
                 .flatMap(Function.identity()),
-            folder);
-    artifacts = GitignorePatterns.of(texts("artifacts").stream(), folder);
-    if (owner("sources").isTable("sources")) {
-      pairs("sources").forEach(this::addSource);
+            projectFiles);
+    artifactPatterns = GitignorePatterns.parse(readListOption("artifacts").stream(), projectFiles);
+    if (findTableForOption("sources").isTable("sources")) {
+      readMapOption("sources").forEach(this::addPrefixRewrite);
     } else {
-      texts("sources").forEach(from -> addSource(from, ""));
+      readListOption("sources").forEach(sourcePrefix -> addPrefixRewrite(sourcePrefix, ""));
     }
     packages.stream()
-        .filter(path -> path.contains("/") && !sources.containsKey(path + "/"))
-        .forEach(path -> sources.put(ArchiveMemberPaths.folder(path), ""));
-    pairs("force-include")
+        .filter(path -> path.contains("/") && !prefixRewrites.containsKey(path + "/"))
+        .forEach(path -> prefixRewrites.put(ArchiveMemberPaths.parentDirectory(path), ""));
+    readMapOption("force-include")
         .keySet()
-        .forEach(source -> reserved.add(installed(ArchiveMemberPaths.normal(source))));
+        .forEach(
+            source -> forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source))));
   }
 
   /// The source `.` fits only paths that start with `./`, as those of an included `.` do.
-  private void addSource(String from, String to) {
-    if (!from.matches("\\./?")
-        || only.stream().map(ArchiveMemberPaths::normal).anyMatch(String::isEmpty)) {
-      sources.put(ArchiveMemberPaths.asFolder(from), ArchiveMemberPaths.asFolder(to));
+  private void addPrefixRewrite(String sourcePrefix, String targetPrefix) {
+    if (!sourcePrefix.matches("\\./?")
+        || onlyIncludePaths.stream().map(ArchiveMemberPaths::normalize).anyMatch(String::isEmpty)) {
+      prefixRewrites.put(
+          ArchiveMemberPaths.toDirectoryPath(sourcePrefix),
+          ArchiveMemberPaths.toDirectoryPath(targetPrefix));
     }
   }
 
-  private TomlTableReader owner(String key) {
-    return target.has(key) ? target : general;
+  private TomlTableReader findTableForOption(String key) {
+    return targetSettings.has(key) ? targetSettings : globalSettings;
   }
 
-  private List<String> texts(String key) {
-    return owner(key).strings(key);
+  private List<String> readListOption(String key) {
+    return findTableForOption(key).strings(key);
   }
 
-  private Map<String, String> pairs(String key) {
-    return owner(key).tableAt(key).toStringMap();
+  private Map<String, String> readMapOption(String key) {
+    return findTableForOption(key).tableAt(key).toStringMap();
   }
 
-  private boolean isOn(String key) {
-    return owner(key).isTrue(key);
+  private boolean isOptionEnabled(String key) {
+    return findTableForOption(key).isTrue(key);
   }
 
-  private Stream<String> ignored() {
-    return isOn("ignore-vcs")
+  private Stream<String> readVcsIgnorePatterns() {
+    return isOptionEnabled("ignore-vcs")
         ? Stream.empty()
         : Stream.concat(
-            folder.text(".gitignore").lines(),
-            Stream.of(("\n" + folder.text(".hgignore")).split("\nsyntax: "))
-                .filter(part -> part.startsWith("glob\n"))
-                .flatMap(part -> part.lines().skip(1)));
+            projectFiles.readText(".gitignore").lines(),
+            Stream.of(("\n" + projectFiles.readText(".hgignore")).split("\nsyntax: "))
+                .filter(section -> section.startsWith("glob\n"))
+                .flatMap(section -> section.lines().skip(1)));
   }
 
-  private Optional<String> guess(BuildSimulationContext build) {
-    for (String name : List.of(build.name().replaceAll("[^\\w.]+", "_"), build.moduleName())) {
-      List<String> spaces = folder.globFiles("*/" + name + "/__init__.py", false);
-      Optional<String> found =
+  private Optional<String> detectDefaultPackage(BuildSimulationContext context) {
+    for (String name :
+        List.of(context.projectName().replaceAll("[^\\w.]+", "_"), context.moduleName())) {
+      List<String> namespaceInitFiles = projectFiles.globFiles("*/" + name + "/__init__.py", false);
+      Optional<String> packagePath =
           Stream.of(name, "src/" + name)
-              .filter(path -> folder.has(path + "/__init__.py"))
+              .filter(path -> projectFiles.hasFile(path + "/__init__.py"))
               .findFirst()
-              .or(() -> Optional.of(name + ".py").filter(folder::has))
+              .or(() -> Optional.of(name + ".py").filter(projectFiles::hasFile))
               .or(() ->
-                  spaces.stream()
-                      .filter(_ -> spaces.size() == 1)
-                      .map(ArchiveMemberPaths::top)
+                  namespaceInitFiles.stream()
+                      .filter(_ -> namespaceInitFiles.size() == 1)
+                      .map(ArchiveMemberPaths::topLevelDirectory)
                       .findFirst());
-      if (found.isPresent()) {
-        return found;
+      if (packagePath.isPresent()) {
+        return packagePath;
       }
     }
     return Optional.empty();
   }
 
   /// The source of each path in the archive.
-  Map<String, String> selected() {
+  Map<String, String> selectFiles() {
     Map<String, String> files = new TreeMap<>();
-    if (only.isEmpty()) {
-      folder.files("").stream()
+    if (onlyIncludePaths.isEmpty()) {
+      projectFiles.listFiles("").stream()
           .filter(path ->
-              !NEVER.matcher(path).find()
-                  && !reserved.contains(installed(path))
-                  && isWanted(path, path, false))
+              !ALWAYS_EXCLUDED_PATTERN.matcher(path).find()
+                  && !forceIncludedPaths.contains(toArchivePath(path))
+                  && shouldInclude(path, path, false))
           .filter(path ->
-              ArchiveMemberPaths.above(path).stream()
-                  .noneMatch(outer ->
-                      !outer.isEmpty()
-                          && (reserved.contains(ArchiveMemberPaths.normal(outer))
-                              || (isOn("skip-excluded-dirs") && excluded.matches(outer)))))
-          .forEach(path -> files.put(installed(path), path));
+              ArchiveMemberPaths.ancestorDirectories(path).stream()
+                  .noneMatch(parentDirectory ->
+                      !parentDirectory.isEmpty()
+                          && (forceIncludedPaths.contains(
+                                  ArchiveMemberPaths.normalize(parentDirectory))
+                              || (isOptionEnabled("skip-excluded-dirs")
+                                  && excludePatterns.matches(parentDirectory)))))
+          .forEach(path -> files.put(toArchivePath(path), path));
     }
-    only.forEach(path -> files.putAll(explicit(Map.of(path, path))));
-    pairs("force-include")
-        .forEach((from, to) ->
-            walk(
-                from,
-                to,
+    onlyIncludePaths.forEach(path -> files.putAll(selectExplicitPaths(Map.of(path, path))));
+    readMapOption("force-include")
+        .forEach((sourcePrefix, targetPrefix) ->
+            visitFiles(
+                sourcePrefix,
+                targetPrefix,
                 (path, source) -> {
-                  if (folder.has(from) || !reserved.contains(installed(path))) {
-                    files.put(installed(path), source);
+                  if (projectFiles.hasFile(sourcePrefix)
+                      || !forceIncludedPaths.contains(toArchivePath(path))) {
+                    files.put(toArchivePath(path), source);
                   }
                 }));
     return files;
   }
 
-  Map<String, String> explicit(Map<String, String> places) {
+  Map<String, String> selectExplicitPaths(Map<String, String> targetsBySource) {
     Map<String, String> files = new TreeMap<>();
-    places.forEach((from, to) ->
-        walk(
-            from,
-            to,
+    targetsBySource.forEach((sourcePrefix, targetPrefix) ->
+        visitFiles(
+            sourcePrefix,
+            targetPrefix,
             (path, source) -> {
-              if (!reserved.contains(installed(path))
-                  && (folder.has(from) || isWanted(path, source, true))) {
-                files.put(installed(path), source);
+              if (!forceIncludedPaths.contains(toArchivePath(path))
+                  && (projectFiles.hasFile(sourcePrefix) || shouldInclude(path, source, true))) {
+                files.put(toArchivePath(path), source);
               }
             }));
     return files;
   }
 
-  private void walk(String from, String to, BiConsumer<String, String> visitor) {
-    for (String source : folder.files(from)) {
-      String rest = source.substring(ArchiveMemberPaths.normal(from).length());
-      if (!NEVER.matcher(rest).find()) {
-        visitor.accept(ArchiveMemberPaths.join(to, rest), source);
+  private void visitFiles(
+      String sourcePrefix, String targetPrefix, BiConsumer<String, String> visitor) {
+    for (String source : projectFiles.listFiles(sourcePrefix)) {
+      String relativePath = source.substring(ArchiveMemberPaths.normalize(sourcePrefix).length());
+      if (!ALWAYS_EXCLUDED_PATTERN.matcher(relativePath).find()) {
+        visitor.accept(ArchiveMemberPaths.join(targetPrefix, relativePath), source);
       }
     }
   }
 
-  private boolean isWanted(String path, String source, boolean explicit) {
-    return artifacts.matches(path)
-        || (!nothing
-            && (explicit || included.lines().isEmpty() || included.matches(path))
-            && (!isOn("only-packages")
-                || folder.has(ArchiveMemberPaths.folder(source) + "__init__.py"))
-            && !(doubtful ? excluded.matchesInAllVersions(path) : excluded.matches(path)));
+  private boolean shouldInclude(String path, String source, boolean isExplicitlyListed) {
+    return artifactPatterns.matches(path)
+        || (!packageDetectionFailed
+            && (isExplicitlyListed
+                || includePatterns.rules().isEmpty()
+                || includePatterns.matches(path))
+            && (!isOptionEnabled("only-packages")
+                || projectFiles.hasFile(ArchiveMemberPaths.parentDirectory(source) + "__init__.py"))
+            && !(includeVersionDependentFiles
+                ? excludePatterns.matchesInAllPathspecVersions(path)
+                : excludePatterns.matches(path)));
   }
 
   /// The files that this sdist's `sources` moved, by their former paths. A file counts as moved if
   /// the wheel's settings name its former package, or if the sdist would not pack it where it is.
-  Map<String, String> moved(HatchlingFileSelector wheel) {
-    Set<String> packed = new HashSet<>(selected().values());
-    Set<String> named =
-        Stream.concat(wheel.only.stream(), wheel.texts("include").stream())
-            .flatMap(
-                path -> ArchiveMemberPaths.above(ArchiveMemberPaths.join(path, "file")).stream())
+  Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
+    Set<String> sdistFiles = new HashSet<>(selectFiles().values());
+    Set<String> wheelSourceDirectories =
+        Stream.concat(
+                wheelSelector.onlyIncludePaths.stream(),
+                wheelSelector.readListOption("include").stream())
+            .flatMap(path ->
+                ArchiveMemberPaths.ancestorDirectories(ArchiveMemberPaths.join(path, "file"))
+                    .stream())
             .collect(Collectors.toSet());
-    Map<String, String> moved = new HashMap<>();
-    sources.forEach((from, to) -> {
-      if (folder.hasFolder(from) || folder.has(to)) {
+    Map<String, String> relocatedFiles = new HashMap<>();
+    prefixRewrites.forEach((sourcePrefix, targetPrefix) -> {
+      if (projectFiles.hasDirectory(sourcePrefix) || projectFiles.hasFile(targetPrefix)) {
         return;
       }
-      for (String path : folder.files(to)) {
-        folder.spend(2000 + 10L * from.length());
-        String rest = path.substring(to.length());
-        if (named.contains(to.isEmpty() ? from + ArchiveMemberPaths.top(rest + "/") : from)
-            || !(packed.contains(path) || isAlwaysPacked(path))) {
-          moved.put(from + rest, path);
+      for (String path : projectFiles.listFiles(targetPrefix)) {
+        projectFiles.consumeSteps(2000 + 10L * sourcePrefix.length());
+        String relativePath = path.substring(targetPrefix.length());
+        if (wheelSourceDirectories.contains(
+                targetPrefix.isEmpty()
+                    ? sourcePrefix + ArchiveMemberPaths.topLevelDirectory(relativePath + "/")
+                    : sourcePrefix)
+            || !(sdistFiles.contains(path) || isAlwaysInSdist(path))) {
+          relocatedFiles.put(sourcePrefix + relativePath, path);
         }
       }
     });
-    return moved;
+    return relocatedFiles;
   }
 
   /// Settings, readme and licences.
-  private static boolean isAlwaysPacked(String path) {
+  private static boolean isAlwaysInSdist(String path) {
     return !path.contains("/") && (!path.endsWith(".py") || path.equals("hatch_build.py"));
   }
 
-  boolean hasExceptions() {
-    return excluded.lines().stream().anyMatch(GitignorePatterns.Line::negated);
+  boolean hasNegatedExcludes() {
+    return excludePatterns.rules().stream().anyMatch(GitignorePatterns.IgnoreRule::isNegated);
   }
 
-  boolean isExcludedByName(String path) {
-    return excludedByName.matches(path);
+  boolean isExplicitlyExcluded(String path) {
+    return explicitExcludePatterns.matches(path);
   }
 
   /// The shortest source that fits decides.
-  String installed(String path) {
-    return ArchiveMemberPaths.above(path).reversed().stream()
-        .filter(sources::containsKey)
+  String toArchivePath(String path) {
+    return ArchiveMemberPaths.ancestorDirectories(path).reversed().stream()
+        .filter(prefixRewrites::containsKey)
         .findFirst()
-        .map(source -> sources.get(source) + path.substring(source.length()))
+        .map(prefix -> prefixRewrites.get(prefix) + path.substring(prefix.length()))
         .orElse(path);
   }
 }

@@ -21,11 +21,13 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// is checked.
 final class MarkerImplicationSolver {
   private static final int MAX_STEPS = 200_000;
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}(\\.\\*)?");
-  private static final Pattern MINORS = Pattern.compile("(\\d\\.\\d{1,2}[ ,]*+){1,50}");
+  private static final Pattern NUMERIC_VERSION_PATTERN =
+      Pattern.compile("\\d{1,4}(\\.\\d{1,4}){0,2}(\\.\\*)?");
+  private static final Pattern MINOR_VERSION_LIST_PATTERN =
+      Pattern.compile("(\\d\\.\\d{1,2}[ ,]*+){1,50}");
 
   /// Each has one value, which every installer compares as text.
-  private static final Set<String> TEXTS =
+  private static final Set<String> STRING_MARKER_VARIABLES =
       Set.of(
           "os_name",
           "sys_platform",
@@ -34,29 +36,35 @@ final class MarkerImplicationSolver {
           "platform_python_implementation",
           "implementation_name");
 
-  private final Optional<VersionSpecifierSet> supported;
-  private int steps;
+  private final Optional<VersionSpecifierSet> requiresPython;
+  private int stepCount;
 
-  MarkerImplicationSolver(Optional<VersionSpecifierSet> supported) {
-    this.supported = supported;
+  MarkerImplicationSolver(Optional<VersionSpecifierSet> requiresPython) {
+    this.requiresPython = requiresPython;
   }
 
-  int steps() {
-    return steps;
+  int stepCount() {
+    return stepCount;
   }
 
   /// Whether one of the others applies wherever the line does. False if that takes too many steps.
-  boolean implies(DeclaredRequirement line, List<DeclaredRequirement> others) {
+  boolean implies(DeclaredRequirement requirement, List<DeclaredRequirement> alternatives) {
     try {
-      List<Set<Comparison>> wanted =
-          others.stream().flatMap(other -> allOf(other.markers()).stream()).toList();
-      List<Set<Comparison>> given = allOf(line.markers());
-      for (Map<String, String> python :
-          pythons(Stream.concat(given.stream(), wanted.stream()).flatMap(Set::stream))) {
-        for (Set<Comparison> conditions : given) {
-          Predicate<Comparison> holds = one -> holds(one, conditions, python);
-          if (conditions.stream().allMatch(holds)
-              && wanted.stream().noneMatch(other -> other.stream().allMatch(holds))) {
+      List<Set<Comparison>> conclusionClauses =
+          alternatives.stream()
+              .flatMap(alternative -> toDisjunctiveNormalForm(alternative.markers()).stream())
+              .toList();
+      List<Set<Comparison>> premiseClauses = toDisjunctiveNormalForm(requirement.markers());
+      for (Map<String, String> pythonEnvironment :
+          selectRepresentativePythons(
+              Stream.concat(premiseClauses.stream(), conclusionClauses.stream())
+                  .flatMap(Set::stream))) {
+        for (Set<Comparison> assumptions : premiseClauses) {
+          Predicate<Comparison> isSatisfied =
+              comparison -> isSatisfied(comparison, assumptions, pythonEnvironment);
+          if (assumptions.stream().allMatch(isSatisfied)
+              && conclusionClauses.stream()
+                  .noneMatch(clause -> clause.stream().allMatch(isSatisfied))) {
             return false;
           }
         }
@@ -68,102 +76,109 @@ final class MarkerImplicationSolver {
   }
 
   /// The ways in which all these markers hold, each with the comparisons that it needs.
-  private List<Set<Comparison>> allOf(List<Marker> markers) {
-    List<Set<Comparison>> ways = List.of(Set.of());
+  private List<Set<Comparison>> toDisjunctiveNormalForm(List<Marker> markers) {
+    List<Set<Comparison>> clauses = List.of(Set.of());
     for (Marker marker : markers) {
-      List<Set<Comparison>> longer = new ArrayList<>();
-      for (Set<Comparison> more : ways(marker)) {
-        for (Set<Comparison> way : ways) {
-          spend(way.size() + more.size());
-          longer.add(Stream.concat(way.stream(), more.stream()).collect(Collectors.toSet()));
+      List<Set<Comparison>> combinedClauses = new ArrayList<>();
+      for (Set<Comparison> markerClause : expandToClauses(marker)) {
+        for (Set<Comparison> clause : clauses) {
+          consumeSteps(clause.size() + markerClause.size());
+          combinedClauses.add(
+              Stream.concat(clause.stream(), markerClause.stream()).collect(Collectors.toSet()));
         }
       }
-      ways = longer;
+      clauses = combinedClauses;
     }
-    return ways;
+    return clauses;
   }
 
-  private List<Set<Comparison>> ways(Marker marker) {
+  private List<Set<Comparison>> expandToClauses(Marker marker) {
     return switch (marker) {
-      case Comparison one -> List.of(Set.of(one));
-      case Marker.Compound(List<Marker> parts, List<String> words) -> {
-        List<Set<Comparison>> ways = new ArrayList<>();
+      case Comparison comparison -> List.of(Set.of(comparison));
+      case Marker.Compound(List<Marker> operands, List<String> operators) -> {
+        List<Set<Comparison>> clauses = new ArrayList<>();
         int start = 0;
-        for (int end = 1; end <= parts.size(); end++) {
-          if (end == parts.size() || words.get(end - 1).equals("or")) {
-            ways.addAll(allOf(parts.subList(start, end)));
+        for (int end = 1; end <= operands.size(); end++) {
+          if (end == operands.size() || operators.get(end - 1).equals("or")) {
+            clauses.addAll(toDisjunctiveNormalForm(operands.subList(start, end)));
             start = end;
           }
         }
-        yield ways;
+        yield clauses;
       }
     };
   }
 
-  private boolean holds(Comparison one, Set<Comparison> conditions, Map<String, String> python) {
-    spend(1 + conditions.size() / 10);
-    return isRange(one)
-        ? one.evaluate(python)
-        : conditions.contains(one) || conditions.stream().anyMatch(known -> follows(one, known));
+  private boolean isSatisfied(
+      Comparison comparison, Set<Comparison> assumptions, Map<String, String> pythonEnvironment) {
+    consumeSteps(1 + assumptions.size() / 10);
+    return isPythonVersionRange(comparison)
+        ? comparison.evaluate(pythonEnvironment)
+        : assumptions.contains(comparison)
+            || assumptions.stream().anyMatch(assumption -> followsFrom(comparison, assumption));
   }
 
   /// `os_name == "nt"` decides every test of that text, and any named extra is not the empty one.
-  private static boolean follows(Comparison one, Comparison known) {
-    String variable = DeclaredRequirement.variable(one);
-    return Stream.of(one, known)
-            .allMatch(each -> each.left().isVariable() != each.right().isVariable())
-        && known.operator().equals("==")
-        && DeclaredRequirement.variable(known).equals(variable)
-        && (TEXTS.contains(variable)
-            || (variable.equals("extra") && DeclaredRequirement.literal(one).isEmpty()))
-        && one.operator().matches("==|!=|(not )?in")
-        && one.evaluate(Map.of(variable, DeclaredRequirement.literal(known)));
+  private static boolean followsFrom(Comparison comparison, Comparison assumption) {
+    String variable = DeclaredRequirement.variableNameOf(comparison);
+    return Stream.of(comparison, assumption)
+            .allMatch(candidate -> candidate.left().isVariable() != candidate.right().isVariable())
+        && assumption.operator().equals("==")
+        && DeclaredRequirement.variableNameOf(assumption).equals(variable)
+        && (STRING_MARKER_VARIABLES.contains(variable)
+            || (variable.equals("extra")
+                && DeclaredRequirement.literalValueOf(comparison).isEmpty()))
+        && comparison.operator().matches("==|!=|(not )?in")
+        && comparison.evaluate(Map.of(variable, DeclaredRequirement.literalValueOf(assumption)));
   }
 
-  private static boolean isRange(Comparison one) {
-    if (!one.left().isVariable() || one.right().isVariable()) {
+  private static boolean isPythonVersionRange(Comparison comparison) {
+    if (!comparison.left().isVariable() || comparison.right().isVariable()) {
       return false;
     }
-    String number = one.right().text();
-    boolean minor = one.left().text().equals("python_version");
-    if (one.operator().endsWith("in")) {
-      return minor && MINORS.matcher(number).matches();
+    String versionText = comparison.right().text();
+    boolean comparesMinorVersion = comparison.left().text().equals("python_version");
+    if (comparison.operator().endsWith("in")) {
+      return comparesMinorVersion && MINOR_VERSION_LIST_PATTERN.matcher(versionText).matches();
     }
-    return (minor || one.left().text().equals("python_full_version"))
-        && NUMBER.matcher(number).matches()
-        && (number.endsWith("*") ? one.operator().matches("==|!=") : !one.operator().equals("==="));
+    return (comparesMinorVersion || comparison.left().text().equals("python_full_version"))
+        && NUMERIC_VERSION_PATTERN.matcher(versionText).matches()
+        && (versionText.endsWith("*")
+            ? comparison.operator().matches("==|!=")
+            : !comparison.operator().equals("==="));
   }
 
   /// A supported release of Python from each range.
-  private List<Map<String, String>> pythons(Stream<Comparison> comparisons) {
-    String bounds =
+  private List<Map<String, String>> selectRepresentativePythons(Stream<Comparison> comparisons) {
+    String versionBounds =
         comparisons
-            .filter(MarkerImplicationSolver::isRange)
-            .map(DeclaredRequirement::literal)
+            .filter(MarkerImplicationSolver::isPythonVersionRange)
+            .map(DeclaredRequirement::literalValueOf)
             .distinct()
             .collect(Collectors.joining(" "));
-    if (bounds.isEmpty()) {
+    if (versionBounds.isEmpty()) {
       return List.of(Map.of());
     }
-    spend(20 * bounds.length());
-    return RequirementSetComparer.probes(
-            "3.0 " + bounds + " " + supported.map(Object::toString).orElse(""))
+    consumeSteps(20 * versionBounds.length());
+    return RequirementSetComparer.generateBoundaryVersions(
+            "3.0 " + versionBounds + " " + requiresPython.map(Object::toString).orElse(""))
         .map(text -> String.join(".", List.of((text + ".0.0").split("\\.")).subList(0, 3)))
         .distinct()
-        .filter(full ->
-            NUMBER.matcher(full).matches() && supported.map(set -> set.contains(full)).orElse(true))
-        .map(full ->
+        .filter(fullVersion ->
+            NUMERIC_VERSION_PATTERN.matcher(fullVersion).matches()
+                && requiresPython.map(specifiers -> specifiers.contains(fullVersion)).orElse(true))
+        .map(fullVersion ->
             Map.of(
                 "python_full_version",
-                full,
+                fullVersion,
                 "python_version",
-                full.substring(0, full.lastIndexOf('.'))))
+                fullVersion.substring(0, fullVersion.lastIndexOf('.'))))
         .toList();
   }
 
-  private void spend(int count) {
-    steps += count;
-    if (steps > MAX_STEPS) {
+  private void consumeSteps(int count) {
+    stepCount += count;
+    if (stepCount > MAX_STEPS) {
       throw new IllegalArgumentException("too many steps");
     }
   }

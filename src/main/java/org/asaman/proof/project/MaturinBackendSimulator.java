@@ -16,198 +16,219 @@ import org.asaman.proof.tree.CommitFileTree;
 /// programs.
 final class MaturinBackendSimulator implements BuildBackendSimulator {
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TrackingProjectFileReader folder = build.folder();
-    PredictedWheelContents plan = build.plan();
-    TomlTableReader settings = build.pyproject().tableAt("tool.maturin");
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    TomlTableReader settings = context.pyproject().tableAt("tool.maturin");
     List<String> packages = new ArrayList<>(settings.strings("python-packages"));
-    boolean inSrc =
-        folder.has("rust/Cargo.toml")
-            && Stream.concat(packages.stream(), Stream.of(build.name().replace('-', '_')))
-                .anyMatch(name -> folder.has("src/" + name + "/__init__.py"));
-    String manifest =
-        manifest(build.pyproject())
+    boolean usesSrcLayout =
+        projectFiles.hasFile("rust/Cargo.toml")
+            && Stream.concat(packages.stream(), Stream.of(context.projectName().replace('-', '_')))
+                .anyMatch(name -> projectFiles.hasFile("src/" + name + "/__init__.py"));
+    String manifestPath =
+        findConfiguredManifestPath(context.pyproject())
             .orElse(
-                folder.has("rust/Cargo.toml") && (inSrc || settings.has("python-source"))
+                projectFiles.hasFile("rust/Cargo.toml")
+                        && (usesSrcLayout || settings.has("python-source"))
                     ? "rust/Cargo.toml"
                     : "Cargo.toml");
-    UnaryOperator<String> packed = UnaryOperator.identity();
-    if (folder.tree instanceof CommitFileTree commit) {
-      manifest = commit.fromTop(manifest);
-      packed = commit::packed;
+    UnaryOperator<String> toSdistPath = UnaryOperator.identity();
+    if (projectFiles.tree instanceof CommitFileTree commit) {
+      manifestPath = commit.toRootRelativePath(manifestPath);
+      toSdistPath = commit::toSdistPath;
     }
-    TomlTableReader cargo = folder.toml(manifest);
-    Predicate<String> own =
+    TomlTableReader cargoManifest = projectFiles.readToml(manifestPath);
+    Predicate<String> belongsToProject =
         path ->
-            !(folder.tree instanceof CommitFileTree commit)
-                || !commit.isOutside(path)
+            !(projectFiles.tree instanceof CommitFileTree commit)
+                || !commit.isAddedByRootMove(path)
                 || settings.optionalString("python-source").orElse("").startsWith("..");
-    TomlTableReader old = cargo.tableAt("package.metadata.maturin");
-    String root =
+    TomlTableReader legacySettings = cargoManifest.tableAt("package.metadata.maturin");
+    String pythonSourceRoot =
         settings
             .optionalString("python-source")
-            .or(() -> old.optionalString("python-source"))
-            .map(packed)
-            .orElse(inSrc ? "src" : "");
-    String module = moduleName(build, settings, old, cargo);
-    String top = ArchiveMemberPaths.topName(module);
-    String source = ArchiveMemberPaths.join(root, top);
-    boolean mixed =
-        folder.hasFolder(source)
-            && folder.files(source).stream().anyMatch(own)
-            && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
-    if (mixed) {
-      packages.add(top);
+            .or(() -> legacySettings.optionalString("python-source"))
+            .map(toSdistPath)
+            .orElse(usesSrcLayout ? "src" : "");
+    String moduleName = resolveModuleName(context, settings, legacySettings, cargoManifest);
+    String topLevelPackage = ArchiveMemberPaths.topLevelName(moduleName);
+    String packageDirectory = ArchiveMemberPaths.join(pythonSourceRoot, topLevelPackage);
+    boolean isMixedRustPythonProject =
+        projectFiles.hasDirectory(packageDirectory)
+            && projectFiles.listFiles(packageDirectory).stream().anyMatch(belongsToProject)
+            && (projectFiles.hasFile(packageDirectory + "/__init__.py")
+                || !projectFiles.hasFile(packageDirectory + "/Cargo.toml"));
+    if (isMixedRustPythonProject) {
+      packages.add(topLevelPackage);
     }
-    installPackages(folder, plan, root, packages);
-    installIncludes(folder, plan, root, settings);
-    build.copy(settings.optionalString("data").orElse(module + ".data"), ".data", _ -> true);
-    String extension = module.contains(".") ? module.replace('.', '/') : top + "/" + top;
-    plan.compiled.modules.add(extension);
-    plan.own(
-        ArchiveMemberPaths.folder(extension),
-        ArchiveMemberPaths.join(root, ArchiveMemberPaths.folder(extension)));
-    if (!mixed) {
-      addGeneratedPackage(build, extension, manifest);
+    addPythonPackages(projectFiles, predictedContents, pythonSourceRoot, packages);
+    addIncludedFiles(projectFiles, predictedContents, pythonSourceRoot, settings);
+    context.addFilesToWheel(
+        settings.optionalString("data").orElse(moduleName + ".data"), ".data", _ -> true);
+    String extensionPath =
+        moduleName.contains(".")
+            ? moduleName.replace('.', '/')
+            : topLevelPackage + "/" + topLevelPackage;
+    predictedContents.compileTargets.extensionModules.add(extensionPath);
+    predictedContents.addPackageDirectory(
+        ArchiveMemberPaths.parentDirectory(extensionPath),
+        ArchiveMemberPaths.join(
+            pythonSourceRoot, ArchiveMemberPaths.parentDirectory(extensionPath)));
+    if (!isMixedRustPythonProject) {
+      addGeneratedPackage(context, extensionPath, manifestPath);
     }
-    GitignorePatterns excluded =
-        GitignorePatterns.of(patterns(settings, "exclude", "wheel"), folder);
-    plan.remove((installed, from) ->
-        excluded.matches(installed)
-            || excluded.matches(from)
-            || !(own.test(from) || from.endsWith(".pyi")));
-    plan.unpacked = GitignorePatterns.of(patterns(settings, "exclude", "sdist"), folder)::matches;
-    String crate = ArchiveMemberPaths.folder(manifest);
-    addPrograms(folder, plan, cargo, crate);
-    build.code().add(crate + "build.rs");
-    allowGeneratedBindings(plan, settings);
-    return DeclaredProjectMetadata.of(build.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    GitignorePatterns excludePatterns =
+        GitignorePatterns.parse(readPatternsForFormat(settings, "exclude", "wheel"), projectFiles);
+    predictedContents.removeIf((wheelPath, sourcePath) ->
+        excludePatterns.matches(wheelPath)
+            || excludePatterns.matches(sourcePath)
+            || !(belongsToProject.test(sourcePath) || sourcePath.endsWith(".pyi")));
+    predictedContents.sdistOmissionFilter =
+        GitignorePatterns.parse(readPatternsForFormat(settings, "exclude", "sdist"), projectFiles)
+            ::matches;
+    String crateDirectory = ArchiveMemberPaths.parentDirectory(manifestPath);
+    addExecutables(projectFiles, predictedContents, cargoManifest, crateDirectory);
+    context.buildScripts().addEntryScript(crateDirectory + "build.rs");
+    allowGeneratedBindings(predictedContents, settings);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }
 
-  private static String moduleName(
-      BuildSimulationContext build,
+  private static String resolveModuleName(
+      BuildSimulationContext context,
       TomlTableReader settings,
-      TomlTableReader old,
-      TomlTableReader cargo) {
+      TomlTableReader legacySettings,
+      TomlTableReader cargoManifest) {
     return settings
         .optionalString("module-name")
-        .or(() -> old.optionalString("name"))
-        .or(() -> cargo.tableAt("lib").optionalString("name"))
-        .orElse(build.name())
+        .or(() -> legacySettings.optionalString("name"))
+        .or(() -> cargoManifest.tableAt("lib").optionalString("name"))
+        .orElse(context.projectName())
         .replace('-', '_');
   }
 
-  private static void installPackages(
-      TrackingProjectFileReader folder,
-      PredictedWheelContents plan,
-      String root,
+  private static void addPythonPackages(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      String pythonSourceRoot,
       List<String> packages) {
-    Map<String, GitignorePatterns> ignores = new HashMap<>();
+    Map<String, GitignorePatterns> ignoreFileCache = new HashMap<>();
     for (String path :
-        packages.stream().flatMap(name -> folder.files(root + "/" + name).stream()).toList()) {
-      if (!isIgnored(folder, path, ".ignore", ignores)) {
+        packages.stream()
+            .flatMap(name -> projectFiles.listFiles(pythonSourceRoot + "/" + name).stream())
+            .toList()) {
+      if (!isIgnored(projectFiles, path, ".ignore", ignoreFileCache)) {
         // `.gitignore` counts only inside a repository, and old versions skip all machine code.
-        boolean doubtful =
-            isIgnored(folder, path, ".gitignore", ignores)
+        boolean mayBeOmitted =
+            isIgnored(projectFiles, path, ".gitignore", ignoreFileCache)
                 || path.matches(".*\\.(so|pyd|pyc|dll|dylib)");
-        plan.install(
-            TrackingProjectFileReader.inside(root, path),
+        predictedContents.addFile(
+            TrackingProjectFileReader.relativize(pythonSourceRoot, path),
             path,
-            doubtful ? PredictedWheelContents.Need.OPTIONAL : PredictedWheelContents.Need.ALWAYS);
+            mayBeOmitted
+                ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                : PredictedWheelContents.ExpectedPresence.ALWAYS);
       }
     }
   }
 
-  private static void installIncludes(
-      TrackingProjectFileReader folder,
-      PredictedWheelContents plan,
-      String root,
+  private static void addIncludedFiles(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      String pythonSourceRoot,
       TomlTableReader settings) {
-    patterns(settings, "include", "wheel")
+    readPatternsForFormat(settings, "include", "wheel")
         .flatMap(pattern ->
-            (folder.globFiles(pattern, true).isEmpty()
-                    ? folder.globFiles(root + "/" + pattern, true)
-                    : folder.globFiles(pattern, true))
+            (projectFiles.globFiles(pattern, true).isEmpty()
+                    ? projectFiles.globFiles(pythonSourceRoot + "/" + pattern, true)
+                    : projectFiles.globFiles(pattern, true))
                 .stream())
         .forEach(path -> {
           // Only newer versions take the folder of Python's sources off an included file.
-          String inner = TrackingProjectFileReader.inside(root, path);
+          String relativePath = TrackingProjectFileReader.relativize(pythonSourceRoot, path);
           // Some leave out the files of the top folder, and all that are outside that of Python.
-          plan.install(
-              inner,
+          predictedContents.addFile(
+              relativePath,
               path,
-              ArchiveMemberPaths.normal(root).isEmpty() && path.contains("/")
-                  ? PredictedWheelContents.Need.ALWAYS
-                  : PredictedWheelContents.Need.OPTIONAL);
-          plan.install(path, path, PredictedWheelContents.Need.OPTIONAL);
+              ArchiveMemberPaths.normalize(pythonSourceRoot).isEmpty() && path.contains("/")
+                  ? PredictedWheelContents.ExpectedPresence.ALWAYS
+                  : PredictedWheelContents.ExpectedPresence.OPTIONAL);
+          predictedContents.addFile(path, path, PredictedWheelContents.ExpectedPresence.OPTIONAL);
         });
   }
 
   /// Adds the package that maturin writes around the extension of a pure Rust project.
   private static void addGeneratedPackage(
-      BuildSimulationContext build, String extension, String manifest) {
-    TrackingProjectFileReader folder = build.folder();
-    PredictedWheelContents plan = build.plan();
-    String name = ArchiveMemberPaths.name(extension);
-    plan.written.put(
-        ArchiveMemberPaths.folder(extension) + "__init__.py",
+      BuildSimulationContext context, String extensionPath, String manifestPath) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    String name = ArchiveMemberPaths.fileName(extensionPath);
+    predictedContents.generatedTextByPath.put(
+        ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.py",
         "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
             .replace("@", name));
     // An sdist moves `pyproject.toml` out of a workspace's crate, and leaves the stub there.
-    build.copy(
-        folder.has(name + ".pyi")
+    context.addFilesToWheel(
+        projectFiles.hasFile(name + ".pyi")
             ? name + ".pyi"
-            : ArchiveMemberPaths.folder(manifest) + name + ".pyi",
-        ArchiveMemberPaths.folder(extension) + "__init__.pyi",
+            : ArchiveMemberPaths.parentDirectory(manifestPath) + name + ".pyi",
+        ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.pyi",
         _ -> true);
   }
 
-  private static void addPrograms(
-      TrackingProjectFileReader folder,
-      PredictedWheelContents plan,
-      TomlTableReader cargo,
-      String crate) {
-    cargo
+  private static void addExecutables(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      TomlTableReader cargoManifest,
+      String crateDirectory) {
+    cargoManifest
         .tables("bin")
-        .forEach(program -> program.optionalString("name").ifPresent(plan.compiled.programs::add));
-    cargo
+        .forEach(binTarget ->
+            binTarget
+                .optionalString("name")
+                .ifPresent(predictedContents.compileTargets.executables::add));
+    cargoManifest
         .tableAt("package")
         .optionalString("name")
-        .filter(_ -> folder.has(crate + "src/main.rs"))
-        .ifPresent(plan.compiled.programs::add);
-    folder
-        .children(crate + "src/bin")
+        .filter(_ -> projectFiles.hasFile(crateDirectory + "src/main.rs"))
+        .ifPresent(predictedContents.compileTargets.executables::add);
+    projectFiles
+        .listChildren(crateDirectory + "src/bin")
         .forEach(path ->
-            plan.compiled.programs.add(ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path))));
+            predictedContents.compileTargets.executables.add(
+                ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
   }
 
   /// cffi and uniffi generate their Python, and name their library, while they build.
   private static void allowGeneratedBindings(
-      PredictedWheelContents plan, TomlTableReader settings) {
+      PredictedWheelContents predictedContents, TomlTableReader settings) {
     if (settings
         .optionalString("bindings")
-        .filter(kind -> kind.matches("cffi|uniffi"))
+        .filter(bindings -> bindings.matches("cffi|uniffi"))
         .isPresent()) {
-      plan.open();
-      plan.compiled.unnamed = true;
+      predictedContents.markIncomplete();
+      predictedContents.compileTargets.hasDynamicTargets = true;
     }
   }
 
   private static boolean isIgnored(
-      TrackingProjectFileReader folder,
+      TrackingProjectFileReader projectFiles,
       String path,
-      String name,
-      Map<String, GitignorePatterns> known) {
-    return ArchiveMemberPaths.above(path).stream()
-        .filter(outer -> folder.has(outer + name))
-        .anyMatch(outer ->
-            known
+      String ignoreFileName,
+      Map<String, GitignorePatterns> ignoreFileCache) {
+    return ArchiveMemberPaths.ancestorDirectories(path).stream()
+        .filter(directory -> projectFiles.hasFile(directory + ignoreFileName))
+        .anyMatch(directory ->
+            ignoreFileCache
                 .computeIfAbsent(
-                    outer + name, file -> GitignorePatterns.of(folder.text(file).lines(), folder))
-                .matches(path.substring(outer.length())));
+                    directory + ignoreFileName,
+                    file ->
+                        GitignorePatterns.parse(projectFiles.readText(file).lines(), projectFiles))
+                .matches(path.substring(directory.length())));
   }
 
-  private static Stream<String> patterns(TomlTableReader settings, String key, String format) {
+  private static Stream<String> readPatternsForFormat(
+      TomlTableReader settings, String key, String format) {
     return settings
         .mapStringsAndTables(
             key,
@@ -223,7 +244,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   }
 
   /// The crate's manifest, if the settings name it.
-  static Optional<String> manifest(TomlTableReader pyproject) {
+  static Optional<String> findConfiguredManifestPath(TomlTableReader pyproject) {
     return pyproject.tableAt("tool.maturin").optionalString("manifest-path");
   }
 }

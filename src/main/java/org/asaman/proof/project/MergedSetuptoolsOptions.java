@@ -13,78 +13,86 @@ import org.asaman.formats.python.IniFile;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.project.SetupPyExpressionValue.Mapping;
-import org.asaman.proof.project.SetupPyExpressionValue.Text;
+import org.asaman.proof.project.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.project.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// The options of setuptools, by their names in `setup()`. `pyproject.toml` outweighs `setup.py`,
 /// and that outweighs `setup.cfg`.
 final class MergedSetuptoolsOptions {
-  final IniFile config;
-  final Optional<PythonAstNode> script;
-  private final TrackingProjectFileReader folder;
-  private final Mapping arguments;
-  private final Map<String, SetupPyExpressionValue> ofConfig = new HashMap<>();
-  private final Map<String, SetupPyExpressionValue> ofProject = new HashMap<>();
+  final IniFile setupCfg;
+  final Optional<PythonAstNode> setupPyAst;
+  private final TrackingProjectFileReader projectFiles;
+  private final DictValue setupArguments;
+  private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
+  private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
 
   /// The folders in which a search found packages, where the settings name none.
-  final Map<String, String> foundFolders = new HashMap<>();
+  final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
-  MergedSetuptoolsOptions(TrackingProjectFileReader folder, TomlTableReader pyproject) {
-    this.folder = folder;
-    config = IniFile.parse(folder.text("setup.cfg")).orElse(IniFile.EMPTY);
-    script = PythonParser.parse(folder.text("setup.py"));
-    arguments =
-        folder.has("setup.py")
-            ? SetupPyStaticEvaluator.arguments(
-                script.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())), folder)
-            : SetupPyExpressionValue.mapping(Map.of());
+  MergedSetuptoolsOptions(TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
+    this.projectFiles = projectFiles;
+    setupCfg = IniFile.parse(projectFiles.readText("setup.cfg")).orElse(IniFile.EMPTY);
+    setupPyAst = PythonParser.parse(projectFiles.readText("setup.py"));
+    setupArguments =
+        projectFiles.hasFile("setup.py")
+            ? SetupPyStaticEvaluator.evaluateSetupArguments(
+                setupPyAst.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())),
+                projectFiles)
+            : SetupPyExpressionValue.ofDict(Map.of());
     // These plug-ins take their options from sections of their own.
-    if (arguments.entries().containsKey("pbr") || arguments.entries().containsKey("d2to1")) {
-      arguments.rest().add(SetupPyConstantValues.UNKNOWN);
+    if (setupArguments.entries().containsKey("pbr")
+        || setupArguments.entries().containsKey("d2to1")) {
+      setupArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
     }
-    readConfig();
-    readProject(pyproject.tableAt("tool.setuptools"));
-    if (pyproject.has("project") && get("include_package_data").isNothing()) {
-      ofProject.put("include_package_data", SetupPyConstantValues.TRUE);
+    readSetupCfg();
+    readPyprojectOptions(pyproject.tableAt("tool.setuptools"));
+    if (pyproject.has("project") && get("include_package_data").isNoneOrAbsent()) {
+      pyprojectOptions.put("include_package_data", SetupPyConstantValues.TRUE);
     }
   }
 
   SetupPyExpressionValue get(String name) {
-    SetupPyExpressionValue fallback = ofConfig.getOrDefault(name, SetupPyConstantValues.ABSENT);
-    return ofProject.getOrDefault(
+    SetupPyExpressionValue fallback =
+        setupCfgOptions.getOrDefault(name, SetupPyConstantValues.ABSENT);
+    return pyprojectOptions.getOrDefault(
         name,
-        arguments.get(name).options().stream()
-            .map(value -> !fallback.isNothing() && !value.truth().orElse(true) ? fallback : value)
+        setupArguments.get(name).alternatives().stream()
+            .map(value ->
+                !fallback.isNoneOrAbsent() && !value.truthiness().orElse(true) ? fallback : value)
             .reduce(SetupPyExpressionValue::either)
             .orElseThrow());
   }
 
   /// Whether `setup()` may get arguments that nothing here could work out.
-  boolean isOpen() {
-    return !arguments.rest().isEmpty();
+  boolean mayHaveUnknownArguments() {
+    return !setupArguments.unknownEntrySources().isEmpty();
   }
 
-  boolean names(String option) {
-    return ofProject.containsKey(option)
-        || ofConfig.containsKey(option)
-        || !arguments.entries().getOrDefault(option, SetupPyConstantValues.ABSENT).isNothing();
+  boolean hasOption(String option) {
+    return pyprojectOptions.containsKey(option)
+        || setupCfgOptions.containsKey(option)
+        || !setupArguments
+            .entries()
+            .getOrDefault(option, SetupPyConstantValues.ABSENT)
+            .isNoneOrAbsent();
   }
 
-  private void readConfig() {
+  private void readSetupCfg() {
     Stream.of("name", "version")
         .forEach(name ->
-            config
+            setupCfg
                 .option("metadata", name)
                 .ifPresent(text ->
-                    ofConfig.put(
+                    setupCfgOptions.put(
                         name,
                         text.matches("(?s)(attr|file):.*")
                             ? SetupPyConstantValues.UNKNOWN
-                            : new Text(text))));
-    readOption("python_requires", Text::new);
-    readOption(
-        "include_package_data", text -> SetupPyExpressionValue.of(text.matches("(?i)1|true|yes")));
+                            : new StringValue(text))));
+    readSetupCfgOption("python_requires", StringValue::new);
+    readSetupCfgOption(
+        "include_package_data",
+        text -> SetupPyExpressionValue.ofBoolean(text.matches("(?i)1|true|yes")));
     Stream.of(
             "packages",
             "py_modules",
@@ -92,14 +100,18 @@ final class MergedSetuptoolsOptions {
             "namespace_packages",
             "cffi_modules",
             "setup_requires")
-        .forEach(name -> readOption(name, text -> SetupPyExpressionValue.texts(split(text, ","))));
-    readOption("install_requires", this::requirements);
-    readOption(
+        .forEach(name ->
+            readSetupCfgOption(
+                name, text -> SetupPyExpressionValue.stringList(splitListValue(text, ","))));
+    readSetupCfgOption("install_requires", this::parseRequirementsOption);
+    readSetupCfgOption(
         "entry_points",
         text ->
-            text.startsWith("file:") ? contents(split(text.substring(5), ",")) : new Text(text));
-    readOption("package_dir", MergedSetuptoolsOptions::pairs);
-    readOption("cmdclass", MergedSetuptoolsOptions::pairs);
+            text.startsWith("file:")
+                ? readAndJoinFiles(splitListValue(text.substring(5), ","))
+                : new StringValue(text));
+    readSetupCfgOption("package_dir", MergedSetuptoolsOptions::parseKeyValuePairs);
+    readSetupCfgOption("cmdclass", MergedSetuptoolsOptions::parseKeyValuePairs);
     for (String name :
         List.of(
             "package_data",
@@ -108,75 +120,81 @@ final class MergedSetuptoolsOptions {
             "extras_require",
             "data_files")) {
       Map<String, SetupPyExpressionValue> entries = new LinkedHashMap<>();
-      config
+      setupCfg
           .section("options." + name)
           .forEach((key, text) ->
               entries.put(
                   key.equals("*") ? "" : key,
                   name.equals("extras_require")
-                      ? requirements(config.interpolate("options." + name, text))
-                      : list(name, split(text, ","))));
+                      ? parseRequirementsOption(setupCfg.interpolate("options." + name, text))
+                      : toListValue(name, splitListValue(text, ","))));
       if (!entries.isEmpty()) {
-        ofConfig.put(name, SetupPyExpressionValue.mapping(entries));
+        setupCfgOptions.put(name, SetupPyExpressionValue.ofDict(entries));
       }
     }
-    config
+    setupCfg
         .option("options", "packages")
         .map(String::strip)
         .filter(text -> text.matches("find(_namespace)?:"))
-        .ifPresent(kind -> {
-          Function<String, List<String>> option =
-              name -> split(config.option("options.packages.find", name).orElse(""), ",");
-          ofConfig.put(
+        .ifPresent(findDirective -> {
+          Function<String, List<String>> readFindOption =
+              name ->
+                  splitListValue(setupCfg.option("options.packages.find", name).orElse(""), ",");
+          setupCfgOptions.put(
               "packages",
-              find(
-                  option.apply("where").stream().limit(1).toList(),
-                  kind.contains("namespace"),
-                  option.apply("include"),
-                  option.apply("exclude")));
+              findPackages(
+                  readFindOption.apply("where").stream().limit(1).toList(),
+                  findDirective.contains("namespace"),
+                  readFindOption.apply("include"),
+                  readFindOption.apply("exclude")));
         });
   }
 
   /// Reads one option of the section `[options]`, if it is there.
-  private void readOption(String name, Function<String, SetupPyExpressionValue> parser) {
-    config.option("options", name).ifPresent(text -> ofConfig.put(name, parser.apply(text)));
+  private void readSetupCfgOption(String name, Function<String, SetupPyExpressionValue> parser) {
+    setupCfg
+        .option("options", name)
+        .ifPresent(text -> setupCfgOptions.put(name, parser.apply(text)));
   }
 
-  private static SetupPyExpressionValue pairs(String text) {
+  private static SetupPyExpressionValue parseKeyValuePairs(String text) {
     Map<String, SetupPyExpressionValue> pairs = new HashMap<>();
-    split(text, ",").stream()
+    splitListValue(text, ",").stream()
         .map(line -> line.split("=", 2))
         .filter(parts -> parts.length == 2)
-        .forEach(parts -> pairs.put(parts[0].strip(), new Text(parts[1].strip())));
-    return SetupPyExpressionValue.mapping(pairs);
+        .forEach(parts -> pairs.put(parts[0].strip(), new StringValue(parts[1].strip())));
+    return SetupPyExpressionValue.ofDict(pairs);
   }
 
-  private SetupPyExpressionValue requirements(String text) {
-    folder.spend(100L * text.length());
+  private SetupPyExpressionValue parseRequirementsOption(String text) {
+    projectFiles.consumeSteps(100L * text.length());
     return text.startsWith("file:")
-        ? contents(split(text.substring(5), ","))
-        : text.contains("\n") ? new Text(text) : SetupPyExpressionValue.texts(split(text, ";"));
+        ? readAndJoinFiles(splitListValue(text.substring(5), ","))
+        : text.contains("\n")
+            ? new StringValue(text)
+            : SetupPyExpressionValue.stringList(splitListValue(text, ";"));
   }
 
-  private SetupPyExpressionValue contents(List<String> files) {
-    return new Text(files.stream().map(folder::text).collect(Collectors.joining("\n")));
+  private SetupPyExpressionValue readAndJoinFiles(List<String> files) {
+    return new StringValue(
+        files.stream().map(projectFiles::readText).collect(Collectors.joining("\n")));
   }
 
-  private static List<String> split(String text, String separator) {
+  private static List<String> splitListValue(String text, String separator) {
     return Stream.of(text.split(text.contains("\n") ? "\n" : separator))
         .map(String::strip)
         .filter(item -> !item.isEmpty())
         .toList();
   }
 
-  private SetupPyExpressionValue list(String option, List<String> items) {
-    return SetupPyExpressionValue.texts(
+  private SetupPyExpressionValue toListValue(String option, List<String> items) {
+    return SetupPyExpressionValue.stringList(
         option.equals("data_files")
-            ? items.stream().flatMap(item -> folder.globFiles(item, false).stream()).toList()
+            ? items.stream().flatMap(item -> projectFiles.globFiles(item, false).stream()).toList()
             : items);
   }
 
-  private void readProject(TomlTableReader settings) {
+  private void readPyprojectOptions(TomlTableReader settings) {
     Map.of(
             "py-modules",
             "py_modules",
@@ -186,7 +204,7 @@ final class MergedSetuptoolsOptions {
             "namespace_packages")
         .forEach((key, name) -> {
           if (settings.has(key)) {
-            ofProject.put(name, SetupPyExpressionValue.texts(settings.strings(key)));
+            pyprojectOptions.put(name, SetupPyExpressionValue.stringList(settings.strings(key)));
           }
         });
     for (String key :
@@ -196,72 +214,81 @@ final class MergedSetuptoolsOptions {
       Map<String, SetupPyExpressionValue> entries = new LinkedHashMap<>();
       table
           .keys()
-          .forEach(inner ->
+          .forEach(entryKey ->
               entries.put(
-                  inner.equals("*") ? "" : inner,
-                  table.isString(inner)
-                      ? new Text(table.string(inner))
-                      : list(name, table.strings(inner))));
+                  entryKey.equals("*") ? "" : entryKey,
+                  table.isString(entryKey)
+                      ? new StringValue(table.string(entryKey))
+                      : toListValue(name, table.strings(entryKey))));
       if (settings.has(key)) {
-        ofProject.put(name, SetupPyExpressionValue.mapping(entries));
+        pyprojectOptions.put(name, SetupPyExpressionValue.ofDict(entries));
       }
     }
     if (settings.has("include-package-data")) {
-      ofProject.put(
+      pyprojectOptions.put(
           "include_package_data",
-          SetupPyExpressionValue.of(settings.isTrue("include-package-data")));
+          SetupPyExpressionValue.ofBoolean(settings.isTrue("include-package-data")));
     }
     if (settings.isTable("packages")) {
-      TomlTableReader find = settings.tableAt("packages.find");
-      ofProject.put(
+      TomlTableReader findSettings = settings.tableAt("packages.find");
+      pyprojectOptions.put(
           "packages",
-          find(
-              find.strings("where"),
-              !find.has("namespaces") || find.isTrue("namespaces"),
-              find.strings("include"),
-              find.strings("exclude")));
+          findPackages(
+              findSettings.strings("where"),
+              !findSettings.has("namespaces") || findSettings.isTrue("namespaces"),
+              findSettings.strings("include"),
+              findSettings.strings("exclude")));
     } else if (settings.has("packages")) {
-      ofProject.put("packages", SetupPyExpressionValue.texts(settings.strings("packages")));
+      pyprojectOptions.put(
+          "packages", SetupPyExpressionValue.stringList(settings.strings("packages")));
     }
-    TomlTableReader dynamic = settings.tableAt("dynamic");
+    TomlTableReader dynamicSettings = settings.tableAt("dynamic");
     Map.of("dependencies", "install_requires", "entry-points", "entry_points")
         .forEach((key, name) -> {
-          if (dynamic.has(key)) {
-            ofProject.put(name, contents(dynamic.tableAt(key).stringOrStrings("file")));
+          if (dynamicSettings.has(key)) {
+            pyprojectOptions.put(
+                name, readAndJoinFiles(dynamicSettings.tableAt(key).stringOrStrings("file")));
           }
         });
-    TomlTableReader extras = dynamic.tableAt("optional-dependencies");
+    TomlTableReader extras = dynamicSettings.tableAt("optional-dependencies");
     if (!extras.keys().isEmpty()) {
-      ofProject.put(
+      pyprojectOptions.put(
           "extras_require",
-          SetupPyExpressionValue.mapping(
+          SetupPyExpressionValue.ofDict(
               extras.keys().stream()
                   .collect(
                       Collectors.toMap(
                           key -> key,
-                          key -> contents(extras.table(key).stringOrStrings("file"))))));
+                          key -> readAndJoinFiles(extras.table(key).stringOrStrings("file"))))));
     }
-    if (dynamic.has("version")) {
-      ofProject.put("version", SetupPyConstantValues.UNKNOWN);
+    if (dynamicSettings.has("version")) {
+      pyprojectOptions.put("version", SetupPyConstantValues.UNKNOWN);
     }
   }
 
-  private SetupPyExpressionValue find(
-      List<String> roots, boolean namespaces, List<String> include, List<String> exclude) {
-    List<SetupPyExpressionValue> all = new ArrayList<>();
+  private SetupPyExpressionValue findPackages(
+      List<String> roots,
+      boolean includeNamespaces,
+      List<String> includePatterns,
+      List<String> excludePatterns) {
+    List<SetupPyExpressionValue> allPackages = new ArrayList<>();
     for (String root : roots.isEmpty() ? List.of("") : roots) {
-      List<SetupPyExpressionValue> found =
-          SetuptoolsPackageDiscovery.found(
-              folder, root, namespaces, include.isEmpty() ? List.of("*") : include, exclude);
-      all.addAll(found);
+      List<SetupPyExpressionValue> packagesInRoot =
+          SetuptoolsPackageDiscovery.evaluateFindPackages(
+              projectFiles,
+              root,
+              includeNamespaces,
+              includePatterns.isEmpty() ? List.of("*") : includePatterns,
+              excludePatterns);
+      allPackages.addAll(packagesInRoot);
       if (roots.size() > 1) {
-        found.stream()
+        packagesInRoot.stream()
             .flatMap(name -> name.asText().stream())
-            .forEach(name -> foundFolders.put(name, root + "/" + name.replace('.', '/')));
-      } else if (!ArchiveMemberPaths.normal(root).isEmpty()) {
-        foundFolders.put("", root);
+            .forEach(name -> discoveredPackageDirs.put(name, root + "/" + name.replace('.', '/')));
+      } else if (!ArchiveMemberPaths.normalize(root).isEmpty()) {
+        discoveredPackageDirs.put("", root);
       }
     }
-    return SetupPyExpressionValue.list(all.stream());
+    return SetupPyExpressionValue.ofList(allPackages.stream());
   }
 }

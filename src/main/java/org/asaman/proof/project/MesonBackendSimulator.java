@@ -19,7 +19,7 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// meson-python installs what `meson.build` says: the plan is open. Only the plain lists of
 /// `install_sources` are read.
 final class MesonBackendSimulator implements BuildBackendSimulator {
-  private static final Set<String> COMPILING =
+  private static final Set<String> COMPILING_FUNCTIONS =
       Set.of(
           "extension_module",
           "executable",
@@ -28,163 +28,193 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
           "shared_module",
           "static_library",
           "subproject");
-  private static final String SCRIPT = "meson.build";
-  private static final int MOST_ARGUMENTS = 5000;
+  private static final String BUILD_FILE_NAME = "meson.build";
+  private static final int MAX_ARGUMENTS = 5000;
 
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    PredictedWheelContents plan = build.plan();
-    plan.open();
-    build.code().add(SCRIPT);
-    ConventionalPackageLayout.install(build);
-    Map<String, PredictedWheelContents.Entry> usual = new TreeMap<>(plan.files());
-    plan.remove((_, _) -> true);
-    build
-        .folder()
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    PredictedWheelContents predictedContents = context.predictedContents();
+    predictedContents.markIncomplete();
+    context.buildScripts().addEntryScript(BUILD_FILE_NAME);
+    ConventionalPackageLayout.addDiscoveredPackages(context);
+    Map<String, PredictedWheelContents.PredictedFile> conventionalFiles =
+        new TreeMap<>(predictedContents.files());
+    predictedContents.removeIf((_, _) -> true);
+    context
+        .projectFiles()
         .tree
         .prefetch(
-            build.folder().tree.paths().stream()
-                .filter(path -> ArchiveMemberPaths.name(path).equals(SCRIPT))
+            context.projectFiles().tree.paths().stream()
+                .filter(path -> ArchiveMemberPaths.fileName(path).equals(BUILD_FILE_NAME))
                 .toList());
-    Set<String> listed = new HashSet<>();
-    Set<String> seen = new HashSet<>();
-    Deque<Script> scripts = new ArrayDeque<>(List.of(new Script(SCRIPT, false)));
-    while (!scripts.isEmpty()) {
-      Script script = scripts.pop();
-      if (!build.folder().has(script.path()) || !seen.add(script.path())) {
+    Set<String> listedSources = new HashSet<>();
+    Set<String> visitedScripts = new HashSet<>();
+    Deque<MesonBuildFile> pendingScripts =
+        new ArrayDeque<>(List.of(new MesonBuildFile(BUILD_FILE_NAME, false)));
+    while (!pendingScripts.isEmpty()) {
+      MesonBuildFile script = pendingScripts.pop();
+      if (!context.projectFiles().hasFile(script.path()) || !visitedScripts.add(script.path())) {
         continue;
       }
-      build.code().addHelper(script.path());
+      context.buildScripts().addHelperScript(script.path());
       try {
-        scripts.addAll(read(build, script, usual, listed));
+        pendingScripts.addAll(analyzeBuildFile(context, script, conventionalFiles, listedSources));
       } catch (IllegalArgumentException _) {
-        plan.compiled.assumeFromSources(build.folder());
-        scripts.addAll(script.anyInner(build));
+        predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
+        pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
       }
     }
     // A folder without a script of its own is installed whole, or not at all.
-    usual.forEach((path, entry) -> {
-      if (!listed.contains(entry.source())) {
-        boolean chosen = build.folder().has(ArchiveMemberPaths.folder(entry.source()) + SCRIPT);
-        plan.install(
+    conventionalFiles.forEach((path, entry) -> {
+      if (!listedSources.contains(entry.sourcePath())) {
+        boolean directoryHasBuildFile =
+            context
+                .projectFiles()
+                .hasFile(ArchiveMemberPaths.parentDirectory(entry.sourcePath()) + BUILD_FILE_NAME);
+        predictedContents.addFile(
             path,
-            entry.source(),
-            chosen || entry.need() == PredictedWheelContents.Need.OPTIONAL
-                ? PredictedWheelContents.Need.OPTIONAL
-                : PredictedWheelContents.Need.WITH_FOLDER);
+            entry.sourcePath(),
+            directoryHasBuildFile
+                    || entry.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
+                ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                : PredictedWheelContents.ExpectedPresence.WITH_FOLDER);
       }
     });
-    CompiledPythonModuleFinder.byFiles(build);
-    return DeclaredProjectMetadata.of(build.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    CompiledPythonModuleFinder.markCythonModules(context);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }
 
-  /// @param conditional whether a build may skip it
-  private record Script(String path, boolean conditional) {
-    List<Script> anyInner(BuildSimulationContext build) {
-      return build.folder().children(ArchiveMemberPaths.folder(path)).stream()
-          .map(folder -> new Script(folder + "/" + SCRIPT, conditional))
+  /// @param isConditional whether a build may skip it
+  private record MesonBuildFile(String path, boolean isConditional) {
+    List<MesonBuildFile> listSubdirectoryBuildFiles(BuildSimulationContext context) {
+      return context.projectFiles().listChildren(ArchiveMemberPaths.parentDirectory(path)).stream()
+          .map(directory -> new MesonBuildFile(directory + "/" + BUILD_FILE_NAME, isConditional))
           .toList();
     }
   }
 
   /// The folder that a call installs to, if it is a plain string.
-  private static Optional<String> place(List<PythonToken> call) {
-    int at = call.indexOf(new PythonToken(PythonToken.Kind.NAME, "subdir"));
-    return at >= 0
-            && at + 3 < call.size()
-            && call.get(at + 2).kind() == PythonToken.Kind.STRING
-            && (call.get(at + 3).is(",") || call.get(at + 3).is(")"))
-        ? Optional.of(call.get(at + 2).text())
+  private static Optional<String> findSubdirArgument(List<PythonToken> callTokens) {
+    int subdirIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.NAME, "subdir"));
+    return subdirIndex >= 0
+            && subdirIndex + 3 < callTokens.size()
+            && callTokens.get(subdirIndex + 2).kind() == PythonToken.Kind.STRING
+            && (callTokens.get(subdirIndex + 3).is(",") || callTokens.get(subdirIndex + 3).is(")"))
+        ? Optional.of(callTokens.get(subdirIndex + 2).text())
         : Optional.empty();
   }
 
   /// Returns the scripts that this one runs.
-  private static List<Script> read(
-      BuildSimulationContext build,
-      Script file,
-      Map<String, PredictedWheelContents.Entry> usual,
-      Set<String> listed) {
-    String script = file.path();
-    List<PythonToken> tokens = PythonTokenizer.tokenize(build.folder().text(script));
-    List<Script> inner = new ArrayList<>();
-    Map<String, List<String>> lists = new HashMap<>();
-    int conditions = file.conditional() ? 1 : 0;
+  private static List<MesonBuildFile> analyzeBuildFile(
+      BuildSimulationContext context,
+      MesonBuildFile buildFile,
+      Map<String, PredictedWheelContents.PredictedFile> conventionalFiles,
+      Set<String> listedSources) {
+    String scriptPath = buildFile.path();
+    List<PythonToken> tokens =
+        PythonTokenizer.tokenize(context.projectFiles().readText(scriptPath));
+    List<MesonBuildFile> nestedBuildFiles = new ArrayList<>();
+    Map<String, List<String>> listVariables = new HashMap<>();
+    int conditionDepth = buildFile.isConditional() ? 1 : 0;
     for (int i = 0; i + 2 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
-      conditions += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
+      conditionDepth += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
       if (token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=")) {
-        lists.put(token.text(), strings(build, statement(build, tokens, i + 2), lists));
-      } else if (tokens.get(i + 1).is("+=") && conditions == (file.conditional() ? 1 : 0)) {
-        lists.put(token.text(), strings(build, statement(build, tokens, i), lists));
+        listVariables.put(
+            token.text(),
+            resolveStrings(context, readRestOfStatement(context, tokens, i + 2), listVariables));
+      } else if (tokens.get(i + 1).is("+=")
+          && conditionDepth == (buildFile.isConditional() ? 1 : 0)) {
+        listVariables.put(
+            token.text(),
+            resolveStrings(context, readRestOfStatement(context, tokens, i), listVariables));
       } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
-        PythonToken folder = tokens.get(i + 2);
-        inner.addAll(
-            folder.kind() == PythonToken.Kind.STRING
+        PythonToken directoryToken = tokens.get(i + 2);
+        nestedBuildFiles.addAll(
+            directoryToken.kind() == PythonToken.Kind.STRING
                 ? List.of(
-                    new Script(
+                    new MesonBuildFile(
                         ArchiveMemberPaths.join(
-                            ArchiveMemberPaths.folder(script) + folder.text(), SCRIPT),
-                        conditions > 0))
-                : file.anyInner(build));
-      } else if (tokens.get(i + 1).is("(") && COMPILING.contains(token.text())) {
-        build.plan().compiled.unnamed |= !FileExecutionRisk.isTestOrSample(script);
-        PythonToken name = tokens.get(i + 2);
-        if (token.is("extension_module") && name.kind() == PythonToken.Kind.STRING) {
-          place(statement(build, tokens, i + 2))
-              .ifPresent(folder ->
-                  build.plan().compiled.modules.add(ArchiveMemberPaths.join(folder, name.text())));
+                            ArchiveMemberPaths.parentDirectory(scriptPath) + directoryToken.text(),
+                            BUILD_FILE_NAME),
+                        conditionDepth > 0))
+                : buildFile.listSubdirectoryBuildFiles(context));
+      } else if (tokens.get(i + 1).is("(") && COMPILING_FUNCTIONS.contains(token.text())) {
+        context.predictedContents().compileTargets.hasDynamicTargets |=
+            !FileExecutionRisk.isTestOrSample(scriptPath);
+        PythonToken nameToken = tokens.get(i + 2);
+        if (token.is("extension_module") && nameToken.kind() == PythonToken.Kind.STRING) {
+          findSubdirArgument(readRestOfStatement(context, tokens, i + 2))
+              .ifPresent(directory ->
+                  context
+                      .predictedContents()
+                      .compileTargets
+                      .extensionModules
+                      .add(ArchiveMemberPaths.join(directory, nameToken.text())));
         }
-      } else if (token.is("install_sources") && !FileExecutionRisk.isTestOrSample(script)) {
-        List<PythonToken> call = statement(build, tokens, i + 2);
-        int keyword = call.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
-        Optional<String> place =
-            place(call).filter(_ -> call.stream().noneMatch(one -> one.is("preserve_path")));
-        for (String name : strings(build, keyword < 0 ? call : call.subList(0, keyword), lists)) {
-          String source = ArchiveMemberPaths.join(ArchiveMemberPaths.folder(script), name);
-          String installed =
-              place
-                  .map(folder -> ArchiveMemberPaths.join(folder, ArchiveMemberPaths.name(name)))
+      } else if (token.is("install_sources") && !FileExecutionRisk.isTestOrSample(scriptPath)) {
+        List<PythonToken> callTokens = readRestOfStatement(context, tokens, i + 2);
+        int firstColonIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
+        Optional<String> installDirectory =
+            findSubdirArgument(callTokens)
+                .filter(
+                    _ -> callTokens.stream().noneMatch(callToken -> callToken.is("preserve_path")));
+        for (String name :
+            resolveStrings(
+                context,
+                firstColonIndex < 0 ? callTokens : callTokens.subList(0, firstColonIndex),
+                listVariables)) {
+          String source =
+              ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(scriptPath), name);
+          String wheelPath =
+              installDirectory
+                  .map(directory ->
+                      ArchiveMemberPaths.join(directory, ArchiveMemberPaths.fileName(name)))
                   .orElse(source.replaceFirst("^(src|lib|python)/", ""));
-          if (build.folder().has(source) && (place.isPresent() || usual.containsKey(installed))) {
-            listed.add(source);
-            build
-                .plan()
-                .install(
-                    installed,
+          if (context.projectFiles().hasFile(source)
+              && (installDirectory.isPresent() || conventionalFiles.containsKey(wheelPath))) {
+            listedSources.add(source);
+            context
+                .predictedContents()
+                .addFile(
+                    wheelPath,
                     source,
-                    conditions > (file.conditional() ? 1 : 0) || !source.endsWith(".py")
-                        ? PredictedWheelContents.Need.OPTIONAL
-                        : file.conditional()
-                            ? PredictedWheelContents.Need.WITH_FOLDER
-                            : PredictedWheelContents.Need.ALWAYS);
+                    conditionDepth > (buildFile.isConditional() ? 1 : 0) || !source.endsWith(".py")
+                        ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                        : buildFile.isConditional()
+                            ? PredictedWheelContents.ExpectedPresence.WITH_FOLDER
+                            : PredictedWheelContents.ExpectedPresence.ALWAYS);
           }
         }
       }
     }
-    return inner;
+    return nestedBuildFiles;
   }
 
-  private static List<PythonToken> statement(
-      BuildSimulationContext build, List<PythonToken> tokens, int start) {
-    List<PythonToken> statement =
+  private static List<PythonToken> readRestOfStatement(
+      BuildSimulationContext context, List<PythonToken> tokens, int start) {
+    List<PythonToken> statementTokens =
         tokens.subList(start, tokens.size()).stream()
             .takeWhile(token -> token.kind() != PythonToken.Kind.NEWLINE)
             .toList();
-    build.folder().spend(100L * statement.size());
-    return statement;
+    context.projectFiles().consumeSteps(100L * statementTokens.size());
+    return statementTokens;
   }
 
-  private static List<String> strings(
-      BuildSimulationContext build, List<PythonToken> tokens, Map<String, List<String>> lists) {
+  private static List<String> resolveStrings(
+      BuildSimulationContext context,
+      List<PythonToken> tokens,
+      Map<String, List<String>> listVariables) {
     List<String> strings =
         tokens.stream()
             .flatMap(token ->
                 token.kind() == PythonToken.Kind.STRING
                     ? Stream.of(token.text())
-                    : lists.getOrDefault(token.text(), List.of()).stream())
-            .limit(MOST_ARGUMENTS)
+                    : listVariables.getOrDefault(token.text(), List.of()).stream())
+            .limit(MAX_ARGUMENTS)
             .toList();
-    build.folder().spend(1000L * strings.size());
+    context.projectFiles().consumeSteps(1000L * strings.size());
     return strings;
   }
 }

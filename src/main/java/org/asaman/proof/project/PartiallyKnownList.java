@@ -8,48 +8,51 @@ import java.util.stream.Stream;
 
 /// What settings say of a list, such as the requirements.
 ///
-/// @param certain what every build has
-/// @param possible those, and what a build has under some condition
-/// @param open whether code may add more
-public record PartiallyKnownList<T>(List<T> certain, List<T> possible, boolean open) {
-  public static <T> PartiallyKnownList<T> of(Collection<T> all) {
-    return new PartiallyKnownList<>(List.copyOf(all), List.copyOf(all), false);
+/// @param certainItems what every build has
+/// @param possibleItems those, and what a build has under some condition
+/// @param mayHaveUnknownItems whether code may add more
+public record PartiallyKnownList<T>(
+    List<T> certainItems, List<T> possibleItems, boolean mayHaveUnknownItems) {
+  public static <T> PartiallyKnownList<T> of(Collection<T> items) {
+    return new PartiallyKnownList<>(List.copyOf(items), List.copyOf(items), false);
   }
 
   static <T> PartiallyKnownList<T> unknown() {
     return new PartiallyKnownList<>(List.of(), List.of(), true);
   }
 
-  static <T> PartiallyKnownList<T> all(Stream<PartiallyKnownList<T>> parts) {
-    List<PartiallyKnownList<T>> list = parts.toList();
+  static <T> PartiallyKnownList<T> concat(Stream<PartiallyKnownList<T>> parts) {
+    List<PartiallyKnownList<T>> lists = parts.toList();
     return new PartiallyKnownList<>(
-        list.stream().flatMap(part -> part.certain.stream()).toList(),
-        list.stream().flatMap(part -> part.possible.stream()).toList(),
-        list.stream().anyMatch(PartiallyKnownList::open));
+        lists.stream().flatMap(part -> part.certainItems.stream()).toList(),
+        lists.stream().flatMap(part -> part.possibleItems.stream()).toList(),
+        lists.stream().anyMatch(PartiallyKnownList::mayHaveUnknownItems));
   }
 
   public PartiallyKnownList<T> plus(PartiallyKnownList<T> other) {
-    return all(Stream.of(this, other));
+    return concat(Stream.of(this, other));
   }
 
-  PartiallyKnownList<T> closed() {
-    return new PartiallyKnownList<>(certain, possible, false);
+  PartiallyKnownList<T> withoutUnknownItems() {
+    return new PartiallyKnownList<>(certainItems, possibleItems, false);
   }
 
-  PartiallyKnownList<T> doubtful() {
-    return new PartiallyKnownList<>(List.of(), possible, open);
+  PartiallyKnownList<T> asUncertain() {
+    return new PartiallyKnownList<>(List.of(), possibleItems, mayHaveUnknownItems);
   }
 
-  boolean isExact() {
-    return !open && new HashSet<>(certain).containsAll(possible);
+  boolean isFullyKnown() {
+    return !mayHaveUnknownItems && new HashSet<>(certainItems).containsAll(possibleItems);
   }
 
-  public <R> PartiallyKnownList<R> flatMap(Function<T, Stream<R>> each) {
+  public <R> PartiallyKnownList<R> flatMap(Function<T, Stream<R>> mapper) {
     return new PartiallyKnownList<>(
-        certain.stream().flatMap(each).toList(), possible.stream().flatMap(each).toList(), open);
+        certainItems.stream().flatMap(mapper).toList(),
+        possibleItems.stream().flatMap(mapper).toList(),
+        mayHaveUnknownItems);
   }
 
-  public <R> PartiallyKnownList<R> map(Function<T, R> each) {
-    return flatMap(item -> Stream.of(each.apply(item)));
+  public <R> PartiallyKnownList<R> map(Function<T, R> mapper) {
+    return flatMap(item -> Stream.of(mapper.apply(item)));
   }
 }

@@ -14,141 +14,162 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// pdm-backend collects the files that its patterns name. The more specific pattern wins.
 final class PdmBackendSimulator implements BuildBackendSimulator {
-  private static final Comparator<String> WEIGHT =
-      Comparator.comparingInt((String pattern) -> parts(pattern).size())
+  private static final Comparator<String> BY_SPECIFICITY =
+      Comparator.comparingInt((String pattern) -> splitIntoSegments(pattern).size())
           .thenComparingInt(pattern ->
-              -parts(pattern).stream()
-                  .mapToInt(
-                      part -> part.equals("**") ? 2 : BoundedGlobMatcher.isPattern(part) ? 1 : 0)
+              -splitIntoSegments(pattern).stream()
+                  .mapToInt(segment ->
+                      segment.equals("**")
+                          ? 2
+                          : BoundedGlobMatcher.containsWildcard(segment) ? 1 : 0)
                   .sum());
 
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TrackingProjectFileReader folder = build.folder();
-    PredictedWheelContents plan = build.plan();
-    TomlTableReader pdm = build.pyproject().tableAt("tool.pdm");
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    TomlTableReader pdmSettings = context.pyproject().tableAt("tool.pdm");
     // pdm-pep517 had these options one table higher, and `build` named a script.
-    TomlTableReader settings = pdm.isTable("build") ? pdm.table("build") : pdm;
-    List<String> includes = new ArrayList<>(settings.strings("includes"));
-    List<String> excludes = new ArrayList<>(settings.strings("excludes"));
-    boolean inSrc =
+    TomlTableReader buildSettings =
+        pdmSettings.isTable("build") ? pdmSettings.table("build") : pdmSettings;
+    List<String> includes = new ArrayList<>(buildSettings.strings("includes"));
+    List<String> excludes = new ArrayList<>(buildSettings.strings("excludes"));
+    boolean usesSrcLayout =
         includes.isEmpty()
-            ? folder.hasFolder("src")
-            : includes.stream().anyMatch(path -> parts(path).getFirst().equals("src"))
+            ? projectFiles.hasDirectory("src")
+            : includes.stream().anyMatch(path -> splitIntoSegments(path).getFirst().equals("src"))
                 && !excludes.contains("src")
                 && !excludes.contains("src/");
-    String root = settings.optionalString("package-dir").orElse(inSrc ? "src" : "");
+    String packageRoot =
+        buildSettings.optionalString("package-dir").orElse(usesSrcLayout ? "src" : "");
     if (includes.isEmpty()) {
-      folder.children(root).stream()
+      projectFiles.listChildren(packageRoot).stream()
           .filter(path ->
-              folder.has(path + "/__init__.py")
-                  || (path.endsWith("-stubs") && folder.has(path + "/__init__.pyi")))
+              projectFiles.hasFile(path + "/__init__.py")
+                  || (path.endsWith("-stubs") && projectFiles.hasFile(path + "/__init__.pyi")))
           .forEach(includes::add);
     }
     if (includes.isEmpty()) {
-      includes.add(ArchiveMemberPaths.join(root, "*.py"));
+      includes.add(ArchiveMemberPaths.join(packageRoot, "*.py"));
     }
-    List<String> sourceOnly =
-        settings.strings("source-includes").isEmpty()
+    List<String> sdistOnlyPatterns =
+        buildSettings.strings("source-includes").isEmpty()
             ? List.of("tests")
-            : settings.strings("source-includes");
-    includes.addAll(sourceOnly);
-    Set<String> packed = collect(folder, includes, excludes, WEIGHT.reversed());
-    plan.unpacked = path -> !packed.contains(path);
-    excludes.addAll(sourceOnly);
+            : buildSettings.strings("source-includes");
+    includes.addAll(sdistOnlyPatterns);
+    Set<String> sdistFiles =
+        selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed());
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.contains(path);
+    excludes.addAll(sdistOnlyPatterns);
     // If several patterns name a path, chance decides which one counts.
-    collect(folder, includes, excludes, WEIGHT)
+    selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY)
         .forEach(path ->
-            plan.install(
-                TrackingProjectFileReader.inside(root, path),
+            predictedContents.addFile(
+                TrackingProjectFileReader.relativize(packageRoot, path),
                 path,
-                PredictedWheelContents.Need.OPTIONAL));
-    collect(folder, includes, excludes, WEIGHT.reversed())
-        .forEach(path -> plan.install(TrackingProjectFileReader.inside(root, path), path));
-    installWheelData(folder, plan, settings.tableAt("wheel-data"));
-    pdm.tableAt("version")
+                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+    selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed())
+        .forEach(path ->
+            predictedContents.addFile(
+                TrackingProjectFileReader.relativize(packageRoot, path), path));
+    addWheelDataFiles(projectFiles, predictedContents, buildSettings.tableAt("wheel-data"));
+    pdmSettings
+        .tableAt("version")
         .optionalString("write_to")
-        .ifPresent(path -> plan.versionFiles.add(ArchiveMemberPaths.join(root, path)));
-    build.code().add(settings.optionalString("custom-hook").orElse("pdm_build.py"));
-    if (settings.isTrue("run-setuptools")) {
-      build.code().add("setup.py");
+        .ifPresent(
+            path -> predictedContents.versionFiles.add(ArchiveMemberPaths.join(packageRoot, path)));
+    context
+        .buildScripts()
+        .addEntryScript(buildSettings.optionalString("custom-hook").orElse("pdm_build.py"));
+    if (buildSettings.isTrue("run-setuptools")) {
+      context.buildScripts().addEntryScript("setup.py");
     }
     DeclaredProjectMetadata metadata =
-        DeclaredProjectMetadata.of(build.pyproject(), DeclaredProjectMetadata.UNKNOWN);
-    if (build.code().files().isEmpty()
-        && !settings.isTrue("run-setuptools")
-        && build.tools().stream()
+        DeclaredProjectMetadata.fromPyproject(context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    if (context.buildScripts().entryScripts().isEmpty()
+        && !buildSettings.isTrue("run-setuptools")
+        && context.buildRequirementNames().stream()
             .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
       return metadata;
     }
-    plan.open();
-    plan.compiled.assumeFromSources(folder);
+    predictedContents.markIncomplete();
+    predictedContents.compileTargets.inferFromNativeSources(projectFiles);
     // A hook may change even static metadata.
-    return metadata.plus(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
+    return metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
   }
 
-  private static void installWheelData(
-      TrackingProjectFileReader folder, PredictedWheelContents plan, TomlTableReader data) {
-    for (String scheme : data.keys()) {
-      data.mapStringsAndTables(
+  private static void addWheelDataFiles(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      TomlTableReader wheelDataSettings) {
+    for (String scheme : wheelDataSettings.keys()) {
+      wheelDataSettings
+          .mapStringsAndTables(
               scheme,
               path -> List.of(path, ""),
               entry ->
                   List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
           .forEach(entry ->
-              folder
+              projectFiles
                   .globFiles(entry.getFirst(), true)
                   .forEach(path ->
-                      plan.install(
+                      predictedContents.addFile(
                           ".data/"
                               + scheme
                               + "/"
                               + (entry.getLast().isEmpty()
-                                  ? ArchiveMemberPaths.name(path)
-                                  : TrackingProjectFileReader.inside(entry.getLast(), path)),
+                                  ? ArchiveMemberPaths.fileName(path)
+                                  : TrackingProjectFileReader.relativize(entry.getLast(), path)),
                           path)));
     }
   }
 
-  /// @param order by which the greatest of the includes that name a path counts
-  private static Set<String> collect(
-      TrackingProjectFileReader folder,
+  /// @param patternPriority by which the greatest of the includes that name a path counts
+  private static Set<String> selectFiles(
+      TrackingProjectFileReader projectFiles,
       List<String> includes,
       List<String> excludes,
-      Comparator<String> order) {
-    Map<String, String> excluded = expand(folder, excludes, order.reversed());
-    Map<String, String> included = expand(folder, includes, order);
-    included
+      Comparator<String> patternPriority) {
+    Map<String, String> excludePatternByPath =
+        expandGlobs(projectFiles, excludes, patternPriority.reversed());
+    Map<String, String> includePatternByPath = expandGlobs(projectFiles, includes, patternPriority);
+    includePatternByPath
         .entrySet()
-        .removeIf(path ->
-            excluded.containsKey(path.getKey())
-                && WEIGHT.compare(path.getValue(), excluded.getOrDefault(path.getKey(), "")) <= 0);
-    excluded.keySet().removeAll(included.keySet());
-    return included.keySet().stream()
+        .removeIf(includeEntry ->
+            excludePatternByPath.containsKey(includeEntry.getKey())
+                && BY_SPECIFICITY.compare(
+                        includeEntry.getValue(),
+                        excludePatternByPath.getOrDefault(includeEntry.getKey(), ""))
+                    <= 0);
+    excludePatternByPath.keySet().removeAll(includePatternByPath.keySet());
+    return includePatternByPath.keySet().stream()
         .flatMap(path ->
-            folder.files(path).stream()
+            projectFiles.listFiles(path).stream()
                 .filter(file ->
                     file.equals(path)
                         || (!file.endsWith(".pyc")
                             && Stream.concat(
                                     Stream.of(file),
-                                    ArchiveMemberPaths.above(file).stream()
-                                        .map(ArchiveMemberPaths::normal))
-                                .noneMatch(excluded::containsKey))))
+                                    ArchiveMemberPaths.ancestorDirectories(file).stream()
+                                        .map(ArchiveMemberPaths::normalize))
+                                .noneMatch(excludePatternByPath::containsKey))))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The pattern that names each path.
-  private static Map<String, String> expand(
-      TrackingProjectFileReader folder, List<String> patterns, Comparator<String> order) {
-    Map<String, String> paths = new HashMap<>();
+  private static Map<String, String> expandGlobs(
+      TrackingProjectFileReader projectFiles,
+      List<String> patterns,
+      Comparator<String> patternPriority) {
+    Map<String, String> patternByPath = new HashMap<>();
     patterns.stream()
-        .sorted(order)
-        .forEach(pattern -> folder.glob(pattern, false).forEach(path -> paths.put(path, pattern)));
-    return paths;
+        .sorted(patternPriority)
+        .forEach(pattern ->
+            projectFiles.glob(pattern, false).forEach(path -> patternByPath.put(path, pattern)));
+    return patternByPath;
   }
 
-  private static List<String> parts(String pattern) {
-    return List.of(ArchiveMemberPaths.normal(pattern).split("/"));
+  private static List<String> splitIntoSegments(String pattern) {
+    return List.of(ArchiveMemberPaths.normalize(pattern).split("/"));
   }
 }

@@ -15,142 +15,154 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// more.
 final class PoetryBackendSimulator implements BuildBackendSimulator {
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TrackingProjectFileReader folder = build.folder();
-    PredictedWheelContents plan = build.plan();
-    TomlTableReader poetry = build.pyproject().tableAt("tool.poetry");
-    Map<String, List<String>> included = includedFiles(build, poetry);
-    Set<String> excluded =
-        poetry.strings("exclude").stream()
-            .flatMap(pattern -> files(folder, pattern))
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    TomlTableReader poetrySettings = context.pyproject().tableAt("tool.poetry");
+    Map<String, List<String>> formatsByIncludedFile = findIncludedFiles(context, poetrySettings);
+    Set<String> excludedFiles =
+        poetrySettings.strings("exclude").stream()
+            .flatMap(pattern -> findMatchingFiles(projectFiles, pattern))
             .collect(Collectors.toSet());
-    Set<String> wheelOnly = new HashSet<>();
-    installPackages(build, poetry, excluded, wheelOnly);
+    Set<String> wheelOnlyFiles = new HashSet<>();
+    addPackages(context, poetrySettings, excludedFiles, wheelOnlyFiles);
     // An included file of a package keeps its place there, even if a pattern excludes it.
-    plan.widen(folder, path -> included.containsKey(path) && excluded.contains(path));
-    Set<String> placed =
-        plan.files().values().stream()
-            .map(PredictedWheelContents.Entry::source)
+    predictedContents.addOptionalPackageFiles(
+        projectFiles,
+        path -> formatsByIncludedFile.containsKey(path) && excludedFiles.contains(path));
+    Set<String> packageFiles =
+        predictedContents.files().values().stream()
+            .map(PredictedWheelContents.PredictedFile::sourcePath)
             .collect(Collectors.toSet());
-    included.forEach((path, formats) -> {
-      if (!placed.contains(path)) {
+    formatsByIncludedFile.forEach((path, formats) -> {
+      if (!packageFiles.contains(path)) {
         // Before version 2, a pattern without a format also applied to the wheel in some cases.
-        plan.install(
+        predictedContents.addFile(
             path,
             path,
             formats.isEmpty()
-                ? PredictedWheelContents.Need.OPTIONAL
-                : PredictedWheelContents.Need.ALWAYS);
+                ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                : PredictedWheelContents.ExpectedPresence.ALWAYS);
         if (!formats.contains("sdist")) {
-          wheelOnly.add(path);
+          wheelOnlyFiles.add(path);
         }
       }
     });
-    plan.unpacked = wheelOnly::contains;
-    installScripts(folder, plan, poetry.tableAt("scripts"));
-    (poetry.isString("build")
-            ? poetry.optionalString("build")
-            : poetry.tableAt("build").optionalString("script"))
+    predictedContents.sdistOmissionFilter = wheelOnlyFiles::contains;
+    addFileScripts(projectFiles, predictedContents, poetrySettings.tableAt("scripts"));
+    (poetrySettings.isString("build")
+            ? poetrySettings.optionalString("build")
+            : poetrySettings.tableAt("build").optionalString("script"))
         .ifPresent(script -> {
-          build.code().add(script);
-          plan.open();
-          plan.compiled.assumeFromSources(folder);
-          CompiledPythonModuleFinder.byCode(build);
+          context.buildScripts().addEntryScript(script);
+          predictedContents.markIncomplete();
+          predictedContents.compileTargets.inferFromNativeSources(projectFiles);
+          CompiledPythonModuleFinder.markModulesFromBuildScripts(context);
         });
-    DeclaredProjectMetadata metadata = PoetryMetadataReader.read(build.pyproject());
-    return build.module().equals("poetry_dynamic_versioning")
+    DeclaredProjectMetadata metadata = PoetryMetadataReader.read(context.pyproject());
+    return context.backendModule().equals("poetry_dynamic_versioning")
         ? metadata.withoutVersion()
         : metadata;
   }
 
   /// Maps each file that `include` may put in the wheel to the formats that its pattern names.
-  private static Map<String, List<String>> includedFiles(
-      BuildSimulationContext build, TomlTableReader poetry) {
-    TrackingProjectFileReader folder = build.folder();
-    Map<String, List<String>> included = new TreeMap<>();
-    poetry
+  private static Map<String, List<String>> findIncludedFiles(
+      BuildSimulationContext context, TomlTableReader poetrySettings) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    Map<String, List<String>> formatsByIncludedFile = new TreeMap<>();
+    poetrySettings
         .mapStringsAndTables(
             "include",
             path -> Map.entry(path, List.<String>of()),
             entry -> Map.entry(entry.string("path"), entry.stringOrStrings("format")))
         .stream()
         .filter(entry ->
-            (entry.getValue().isEmpty() && mayBeVersionOne(build))
+            (entry.getValue().isEmpty() && mayUsePoetryCore1(context))
                 || entry.getValue().contains("wheel"))
         .forEach(entry ->
-            files(folder, entry.getKey()).forEach(path -> included.put(path, entry.getValue())));
-    return included;
+            findMatchingFiles(projectFiles, entry.getKey())
+                .forEach(path -> formatsByIncludedFile.put(path, entry.getValue())));
+    return formatsByIncludedFile;
   }
 
   /// Installs the listed packages, or else the module that is named after the project.
   ///
-  /// @param wheelOnly receives the files that the sdist leaves out
-  private static void installPackages(
-      BuildSimulationContext build,
-      TomlTableReader poetry,
-      Set<String> excluded,
-      Set<String> wheelOnly) {
-    TrackingProjectFileReader folder = build.folder();
-    PredictedWheelContents plan = build.plan();
+  /// @param wheelOnlyFiles receives the files that the sdist leaves out
+  private static void addPackages(
+      BuildSimulationContext context,
+      TomlTableReader poetrySettings,
+      Set<String> excludedFiles,
+      Set<String> wheelOnlyFiles) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
     List<TomlTableReader> packages =
-        poetry.tables("packages").stream().filter(entry -> isFor("wheel", entry)).toList();
+        poetrySettings.tables("packages").stream()
+            .filter(entry -> appliesToFormat("wheel", entry))
+            .toList();
     for (TomlTableReader entry : packages) {
-      String from = entry.optionalString("from").orElse("");
-      files(folder, from + "/" + entry.string("include"))
-          .filter(path -> !excluded.contains(path))
+      String sourceRoot = entry.optionalString("from").orElse("");
+      findMatchingFiles(projectFiles, sourceRoot + "/" + entry.string("include"))
+          .filter(path -> !excludedFiles.contains(path))
           .forEach(path -> {
-            plan.install(
+            predictedContents.addFile(
                 entry.optionalString("to").orElse("")
                     + "/"
-                    + TrackingProjectFileReader.inside(from, path),
+                    + TrackingProjectFileReader.relativize(sourceRoot, path),
                 path);
-            if (!isFor("sdist", entry)) {
-              wheelOnly.add(path);
+            if (!appliesToFormat("sdist", entry)) {
+              wheelOnlyFiles.add(path);
             }
           });
     }
     if (packages.isEmpty()) {
-      build
-          .findModule(build.moduleName())
+      context
+          .findModule(context.moduleName())
           .ifPresent(path ->
-              build.copy(
+              context.addFilesToWheel(
                   path,
-                  ArchiveMemberPaths.name(path),
-                  file -> !excluded.contains(file) && !BuildSimulationContext.isBytecode(file)));
+                  ArchiveMemberPaths.fileName(path),
+                  file ->
+                      !excludedFiles.contains(file) && !BuildSimulationContext.isBytecode(file)));
     }
   }
 
-  private static void installScripts(
-      TrackingProjectFileReader folder, PredictedWheelContents plan, TomlTableReader scripts) {
+  private static void addFileScripts(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      TomlTableReader scripts) {
     scripts.keys().stream()
         .filter(scripts::isTable)
         .map(scripts::table)
         .filter(script -> script.optionalString("type").equals(Optional.of("file")))
-        .map(script -> ArchiveMemberPaths.normal(script.string("reference")))
-        .filter(folder::has)
-        .forEach(path -> plan.install(".data/scripts/" + ArchiveMemberPaths.name(path), path));
+        .map(script -> ArchiveMemberPaths.normalize(script.string("reference")))
+        .filter(projectFiles::hasFile)
+        .forEach(path ->
+            predictedContents.addFile(".data/scripts/" + ArchiveMemberPaths.fileName(path), path));
   }
 
   /// Version 1 needs a name in its own table, and ignores `[project]`.
-  private static boolean mayBeVersionOne(BuildSimulationContext build) {
-    return build.pyproject().tableAt("tool.poetry").has("name")
-        && build.pyproject().tableAt("build-system").strings("requires").stream()
+  private static boolean mayUsePoetryCore1(BuildSimulationContext context) {
+    return context.pyproject().tableAt("tool.poetry").has("name")
+        && context.pyproject().tableAt("build-system").strings("requires").stream()
             .map(DeclaredRequirement::parse)
-            .filter(
-                line -> line.target().name().matches("poetry(-core)?") && line.markers().isEmpty())
-            .flatMap(line -> line.versions().stream())
-            .allMatch(versions ->
-                RequirementSetComparer.probes("2 " + versions)
-                    .anyMatch(one -> one.matches("[01](\\..*)?") && versions.contains(one)));
+            .filter(requirement ->
+                requirement.requiredPackage().name().matches("poetry(-core)?")
+                    && requirement.markers().isEmpty())
+            .flatMap(requirement -> requirement.versionAlternatives().stream())
+            .allMatch(specifiers ->
+                RequirementSetComparer.generateBoundaryVersions("2 " + specifiers)
+                    .anyMatch(version ->
+                        version.matches("[01](\\..*)?") && specifiers.contains(version)));
   }
 
-  private static boolean isFor(String format, TomlTableReader entry) {
+  private static boolean appliesToFormat(String format, TomlTableReader entry) {
     return !entry.has("format") || entry.stringOrStrings("format").contains(format);
   }
 
-  private static Stream<String> files(TrackingProjectFileReader folder, String pattern) {
-    return folder.glob(pattern, true).stream()
-        .flatMap(path -> folder.files(path).stream())
+  private static Stream<String> findMatchingFiles(
+      TrackingProjectFileReader projectFiles, String pattern) {
+    return projectFiles.glob(pattern, true).stream()
+        .flatMap(path -> projectFiles.listFiles(path).stream())
         .filter(path -> !BuildSimulationContext.isBytecode(path));
   }
 }

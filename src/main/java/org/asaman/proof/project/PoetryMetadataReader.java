@@ -17,84 +17,97 @@ final class PoetryMetadataReader {
   private PoetryMetadataReader() {}
 
   static DeclaredProjectMetadata read(TomlTableReader pyproject) {
-    TomlTableReader poetry = pyproject.tableAt("tool.poetry");
+    TomlTableReader poetrySettings = pyproject.tableAt("tool.poetry");
     TomlTableReader project = pyproject.tableAt("project");
-    TomlTableReader all = poetry.tableAt("dependencies");
-    Map<String, List<String>> extras = new HashMap<>();
-    for (String extra : poetry.tableAt("extras").keys()) {
-      poetry
+    TomlTableReader dependencies = poetrySettings.tableAt("dependencies");
+    Map<String, List<String>> extrasByDependency = new HashMap<>();
+    for (String extra : poetrySettings.tableAt("extras").keys()) {
+      poetrySettings
           .tableAt("extras")
           .strings(extra)
           .forEach(name ->
-              extras
+              extrasByDependency
                   .computeIfAbsent(
-                      DeclaredRequirement.parse(name).target().name(), _ -> new ArrayList<>())
+                      DeclaredRequirement.parse(name).requiredPackage().name(),
+                      _ -> new ArrayList<>())
                   .add(extra));
     }
     PartiallyKnownList<DeclaredRequirement> requirements =
-        PartiallyKnownList.all(
-            all.keys().stream()
+        PartiallyKnownList.concat(
+            dependencies.keys().stream()
                 .filter(name -> !name.equalsIgnoreCase("python"))
                 .flatMap(name -> {
-                  List<String> own = extras.getOrDefault(ProjectName.normalize(name), List.of());
-                  return all.isString(name)
+                  List<String> dependencyExtras =
+                      extrasByDependency.getOrDefault(ProjectName.normalize(name), List.of());
+                  return dependencies.isString(name)
                       ? Stream.of(
-                          inExtras(
-                              PartiallyKnownList.of(List.of(requires(name, all.string(name)))),
-                              own,
+                          assignToExtras(
+                              PartiallyKnownList.of(
+                                  List.of(createRequirement(name, dependencies.string(name)))),
+                              dependencyExtras,
                               false))
-                      : (all.isTable(name) ? List.of(all.table(name)) : all.tables(name))
+                      : (dependencies.isTable(name)
+                              ? List.of(dependencies.table(name))
+                              : dependencies.tables(name))
                           .stream()
-                              .map(one ->
-                                  inExtras(detailed(name, one), own, one.isTrue("optional")));
+                              .map(dependencyTable ->
+                                  assignToExtras(
+                                      parseDependencyTable(name, dependencyTable),
+                                      dependencyExtras,
+                                      dependencyTable.isTrue("optional")));
                 }));
-    TomlTableReader scripts = poetry.tableAt("scripts");
-    PartiallyKnownList<String> points =
-        PartiallyKnownList.all(scripts.keys().stream().map(name -> script(scripts, name)))
-            .plus(PartiallyKnownList.of(EntryPoints.toLines(poetry.tableAt("plugins")).toList()));
-    DeclaredProjectMetadata old =
+    TomlTableReader scripts = poetrySettings.tableAt("scripts");
+    PartiallyKnownList<String> entryPoints =
+        PartiallyKnownList.concat(
+                scripts.keys().stream().map(name -> readScriptEntryPoints(scripts, name)))
+            .plus(
+                PartiallyKnownList.of(
+                    EntryPoints.toLines(poetrySettings.tableAt("plugins")).toList()));
+    DeclaredProjectMetadata legacyMetadata =
         new DeclaredProjectMetadata(
-            poetry.optionalString("name"),
-            poetry.optionalString("version"),
+            poetrySettings.optionalString("name"),
+            poetrySettings.optionalString("version"),
             Optional.empty(),
             requirements,
-            points);
+            entryPoints);
     // Poetry falls back to its own table without `dynamic`, and before version 2 ignored
     // `[project]`.
     return !pyproject.has("project")
-        ? old
-        : DeclaredProjectMetadata.of(
+        ? legacyMetadata
+        : DeclaredProjectMetadata.fromPyproject(
                 pyproject,
                 project.has("dependencies")
                     ? new DeclaredProjectMetadata(
-                        old.name(),
-                        old.version(),
-                        old.pythons(),
+                        legacyMetadata.name(),
+                        legacyMetadata.version(),
+                        legacyMetadata.requiresPython(),
                         PartiallyKnownList.of(List.of()),
-                        points)
-                    : old)
-            .plus(
+                        entryPoints)
+                    : legacyMetadata)
+            .withAdditional(
                 project.has("dependencies")
                     ? PartiallyKnownList.of(List.of())
-                    : requirements.flatMap(line ->
-                        Stream.of(line)
-                            .filter(
-                                _ -> !line.isOptional() || !project.has("optional-dependencies"))),
+                    : requirements.flatMap(requirement ->
+                        Stream.of(requirement)
+                            .filter(_ ->
+                                !requirement.isOptional()
+                                    || !project.has("optional-dependencies"))),
                 Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
-                    ? points.doubtful()
-                    : points);
+                    ? entryPoints.asUncertain()
+                    : entryPoints);
   }
 
-  private static PartiallyKnownList<String> script(TomlTableReader scripts, String name) {
+  private static PartiallyKnownList<String> readScriptEntryPoints(
+      TomlTableReader scripts, String name) {
     PartiallyKnownList<String> targets =
         scripts.isString(name)
             ? PartiallyKnownList.of(List.of(scripts.string(name)))
-            : targets(scripts.table(name));
+            : readScriptTargets(scripts.table(name));
     return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
   }
 
   /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.
-  private static PartiallyKnownList<String> targets(TomlTableReader script) {
+  private static PartiallyKnownList<String> readScriptTargets(TomlTableReader script) {
     if (script.optionalString("type").equals(Optional.of("file"))) {
       return PartiallyKnownList.of(List.of());
     }
@@ -105,51 +118,67 @@ final class PoetryMetadataReader {
         false);
   }
 
-  private static DeclaredRequirement requires(String name, String constraint) {
-    DeclaredRequirement named = DeclaredRequirement.parse(name);
+  private static DeclaredRequirement createRequirement(String name, String constraint) {
+    DeclaredRequirement bareRequirement = DeclaredRequirement.parse(name);
     return new DeclaredRequirement(
         name + " " + constraint,
-        named.target(),
+        bareRequirement.requiredPackage(),
         PoetryVersionConstraint.parse(constraint).alternatives(),
         List.of());
   }
 
-  private static PartiallyKnownList<DeclaredRequirement> detailed(
-      String name, TomlTableReader one) {
-    if (Stream.of("git", "url", "path", "file").anyMatch(one::has)) {
+  private static PartiallyKnownList<DeclaredRequirement> parseDependencyTable(
+      String name, TomlTableReader dependencyTable) {
+    if (Stream.of("git", "url", "path", "file").anyMatch(dependencyTable::has)) {
       return PartiallyKnownList.unknown();
     }
-    DeclaredRequirement line =
-        requires(name + one.strings("extras"), one.optionalString("version").orElse("*"))
-            .when(one.optionalString("markers").orElse(""))
-            .when(one.optionalString("platform").map("sys_platform == '%s'"::formatted).orElse(""));
+    DeclaredRequirement requirement =
+        createRequirement(
+                name + dependencyTable.strings("extras"),
+                dependencyTable.optionalString("version").orElse("*"))
+            .withMarker(dependencyTable.optionalString("markers").orElse(""))
+            .withMarker(
+                dependencyTable
+                    .optionalString("platform")
+                    .map("sys_platform == '%s'"::formatted)
+                    .orElse(""));
     // Versions of Poetry disagree on whether `>3.8` means the minor version or the full one.
-    DeclaredRequirement minor = line.when(python(one, "python_version"));
-    DeclaredRequirement full = line.when(python(one, "python_full_version"));
+    DeclaredRequirement withMinorVersionMarker =
+        requirement.withMarker(toPythonVersionMarker(dependencyTable, "python_version"));
+    DeclaredRequirement withFullVersionMarker =
+        requirement.withMarker(toPythonVersionMarker(dependencyTable, "python_full_version"));
     return new PartiallyKnownList<>(
-        List.of(minor.when(python(one, "python_full_version"))), List.of(minor, full), false);
+        List.of(
+            withMinorVersionMarker.withMarker(
+                toPythonVersionMarker(dependencyTable, "python_full_version"))),
+        List.of(withMinorVersionMarker, withFullVersionMarker),
+        false);
   }
 
-  private static String python(TomlTableReader dependency, String variable) {
+  private static String toPythonVersionMarker(TomlTableReader dependency, String markerVariable) {
     return PoetryVersionConstraint.parsePython(dependency.optionalString("python").orElse("*"))
         .alternatives()
         .stream()
-        .map(set ->
-            set.clauses().stream()
+        .map(specifiers ->
+            specifiers.clauses().stream()
                 .map(clause ->
                     (clause.toString().matches(".*\\d\\.\\d+\\.\\d.*")
                             ? "python_full_version"
-                            : variable)
+                            : markerVariable)
                         + clause.toString().replaceFirst("^(\\D+)(.*)", " $1 '$2'"))
                 .collect(Collectors.joining(" and ")))
         .collect(Collectors.joining(" or "));
   }
 
   /// Old versions make every requirement optional that an extra lists.
-  private static PartiallyKnownList<DeclaredRequirement> inExtras(
-      PartiallyKnownList<DeclaredRequirement> lines, List<String> extras, boolean optional) {
-    PartiallyKnownList<DeclaredRequirement> listed =
-        lines.flatMap(line -> extras.stream().map(line::forExtra));
-    return optional ? listed : listed.plus(extras.isEmpty() ? lines : lines.doubtful());
+  private static PartiallyKnownList<DeclaredRequirement> assignToExtras(
+      PartiallyKnownList<DeclaredRequirement> requirements,
+      List<String> extras,
+      boolean isOptional) {
+    PartiallyKnownList<DeclaredRequirement> extraRequirements =
+        requirements.flatMap(requirement -> extras.stream().map(requirement::forExtra));
+    return isOptional
+        ? extraRequirements
+        : extraRequirements.plus(extras.isEmpty() ? requirements : requirements.asUncertain());
   }
 }

@@ -20,10 +20,10 @@ import org.asaman.proof.tree.PathMappedFileTree;
 
 /// What a build of a project installs, and from which files. A [BuildBackendSimulator] fills it in.
 ///
-/// Installed paths are those of [WheelFileTree#installed].
+/// Installed paths are those of [WheelFileTree#toInstalledLayout].
 public final class PredictedWheelContents {
   /// Whether a wheel must have a file.
-  public enum Need {
+  public enum ExpectedPresence {
     ALWAYS,
     /// The settings select it, but the project's own commands may leave it out of the wheel.
     LISTED,
@@ -34,143 +34,159 @@ public final class PredictedWheelContents {
   }
 
   /// One installed file.
-  public record Entry(String source, Need need) {}
+  public record PredictedFile(String sourcePath, ExpectedPresence presence) {}
 
-  private final NavigableMap<String, Entry> files = new TreeMap<>();
+  private final NavigableMap<String, PredictedFile> files = new TreeMap<>();
 
   /// The source folder of each installed folder that holds a file of the project.
-  private final Map<String, String> folders = new HashMap<>();
+  private final Map<String, String> sourceDirByInstalledDir = new HashMap<>();
 
-  private final Supplier<Set<String>> sourceFolders =
+  private final Supplier<Set<String>> packageSourceDirectories =
       new Lazy<>(() ->
-          folders.entrySet().stream()
-              .filter(folder -> owns(folder.getKey() + "file"))
+          sourceDirByInstalledDir.entrySet().stream()
+              .filter(entry -> isInstalledPathInPackage(entry.getKey() + "file"))
               .map(Map.Entry::getValue)
               .collect(Collectors.toSet()));
-  private boolean open;
-  final Set<String> namespaces = new TreeSet<>();
+  private boolean isIncomplete;
+  final Set<String> legacyNamespacePackages = new TreeSet<>();
   final Set<String> versionFiles = new TreeSet<>();
   private final Map<String, String> versionTemplates = new HashMap<>();
-  final Map<String, String> written = new TreeMap<>();
-  final DeclaredCompileTargets compiled = new DeclaredCompileTargets();
+  final Map<String, String> generatedTextByPath = new TreeMap<>();
+  final DeclaredCompileTargets compileTargets = new DeclaredCompileTargets();
 
   /// The files of the source that its sdist may leave out, although a wheel has them.
-  Predicate<String> unpacked = _ -> false;
+  Predicate<String> sdistOmissionFilter = _ -> false;
 
-  void install(String installed, String source) {
-    install(installed, source, Need.ALWAYS);
+  void addFile(String installedPath, String sourcePath) {
+    addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
   }
 
   /// A later file replaces an earlier one, unless the wheel needs it less.
-  void install(String installed, String source, Need need) {
-    String path = ArchiveMemberPaths.normal(installed).replaceFirst("^\\.data/(pure|plat)lib/", "");
+  void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
+    String path =
+        ArchiveMemberPaths.normalize(installedPath).replaceFirst("^\\.data/(pure|plat)lib/", "");
     files.merge(
         path,
-        new Entry(source, need),
-        (old, next) -> need == Need.ALWAYS || need.compareTo(old.need()) < 0 ? next : old);
-    String folder = ArchiveMemberPaths.folder(path);
-    if (ArchiveMemberPaths.name(path).equals("__init__.py")) {
-      folders.put(folder, ArchiveMemberPaths.folder(source));
+        new PredictedFile(sourcePath, presence),
+        (existingFile, newFile) ->
+            presence == ExpectedPresence.ALWAYS || presence.compareTo(existingFile.presence()) < 0
+                ? newFile
+                : existingFile);
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    if (ArchiveMemberPaths.fileName(path).equals("__init__.py")) {
+      sourceDirByInstalledDir.put(directory, ArchiveMemberPaths.parentDirectory(sourcePath));
     } else {
-      folders.putIfAbsent(folder, ArchiveMemberPaths.folder(source));
+      sourceDirByInstalledDir.putIfAbsent(
+          directory, ArchiveMemberPaths.parentDirectory(sourcePath));
     }
   }
 
   /// Claims a folder that only the build fills.
-  void own(String installed, String source) {
-    folders.putIfAbsent(
-        ArchiveMemberPaths.asFolder(installed), ArchiveMemberPaths.asFolder(source));
+  void addPackageDirectory(String installedDirectory, String sourceDirectory) {
+    sourceDirByInstalledDir.putIfAbsent(
+        ArchiveMemberPaths.toDirectoryPath(installedDirectory),
+        ArchiveMemberPaths.toDirectoryPath(sourceDirectory));
   }
 
-  void remove(BiPredicate<String, String> installedAndSource) {
+  void removeIf(BiPredicate<String, String> installedAndSourcePathFilter) {
     files
         .entrySet()
-        .removeIf(file -> installedAndSource.test(file.getKey(), file.getValue().source()));
+        .removeIf(
+            file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
   }
 
   /// Notes that code decides what the build installs.
-  void open() {
-    open = true;
+  void markIncomplete() {
+    isIncomplete = true;
   }
 
   /// Allows those other files in the project's packages that build code may install.
-  void widen(TrackingProjectFileReader project, Predicate<String> allowed) {
-    Map<String, String> bySource = new HashMap<>();
-    new TreeMap<>(folders)
-        .forEach((installed, source) -> {
-          if (owns(installed + "file")) {
-            bySource.putIfAbsent(source, installed);
+  void addOptionalPackageFiles(
+      TrackingProjectFileReader projectFiles, Predicate<String> sourceFilter) {
+    Map<String, String> installedDirBySourceDir = new HashMap<>();
+    new TreeMap<>(sourceDirByInstalledDir)
+        .forEach((installedDirectory, sourceDirectory) -> {
+          if (isInstalledPathInPackage(installedDirectory + "file")) {
+            installedDirBySourceDir.putIfAbsent(sourceDirectory, installedDirectory);
           }
         });
-    for (String path : project.tree.paths()) {
-      ArchiveMemberPaths.above(path).stream()
-          .filter(bySource::containsKey)
+    for (String path : projectFiles.tree.paths()) {
+      ArchiveMemberPaths.ancestorDirectories(path).stream()
+          .filter(installedDirBySourceDir::containsKey)
           .findFirst()
-          .filter(_ -> allowed.test(path))
-          .ifPresent(source ->
+          .filter(_ -> sourceFilter.test(path))
+          .ifPresent(sourceDirectory ->
               files.putIfAbsent(
-                  bySource.get(source) + path.substring(source.length()),
-                  new Entry(path, Need.OPTIONAL)));
+                  installedDirBySourceDir.get(sourceDirectory)
+                      + path.substring(sourceDirectory.length()),
+                  new PredictedFile(path, ExpectedPresence.OPTIONAL)));
     }
   }
 
   /// A file that a build may leave out never takes the place of a module that it installs.
-  void dropShadows() {
-    Set<String> modules = new HashSet<>();
+  void removeShadowingFiles() {
+    Set<String> requiredModules = new HashSet<>();
     files.forEach((path, entry) ->
-        ArchiveMemberPaths.module(path)
-            .filter(_ -> entry.need() == Need.ALWAYS)
-            .ifPresent(modules::add));
+        ArchiveMemberPaths.toModulePath(path)
+            .filter(_ -> entry.presence() == ExpectedPresence.ALWAYS)
+            .ifPresent(requiredModules::add));
     files
         .entrySet()
         .removeIf(file ->
-            file.getValue().need() != Need.ALWAYS
-                && ArchiveMemberPaths.module(file.getKey()).filter(modules::contains).isPresent());
+            file.getValue().presence() != ExpectedPresence.ALWAYS
+                && ArchiveMemberPaths.toModulePath(file.getKey())
+                    .filter(requiredModules::contains)
+                    .isPresent());
   }
 
-  public NavigableMap<String, Entry> files() {
+  public NavigableMap<String, PredictedFile> files() {
     return Collections.unmodifiableNavigableMap(files);
   }
 
   /// The planned files of a source, by installed path.
-  public PathMappedFileTree applyTo(FileTree source) {
-    NavigableMap<String, String> origins = new TreeMap<>();
-    files.forEach((path, entry) -> origins.put(path, entry.source()));
-    return new PathMappedFileTree(source, origins);
+  public PathMappedFileTree toInstalledTree(FileTree sourceTree) {
+    NavigableMap<String, String> sourceByInstalledPath = new TreeMap<>();
+    files.forEach((path, entry) -> sourceByInstalledPath.put(path, entry.sourcePath()));
+    return new PathMappedFileTree(sourceTree, sourceByInstalledPath);
   }
 
   /// Whether code decides, so that the list of files is not the backend's own.
-  public boolean isOpen() {
-    return open;
+  public boolean isIncomplete() {
+    return isIncomplete;
   }
 
   /// Whether a path is inside one of the project's own packages.
-  public boolean owns(String installed) {
-    return !installed.startsWith(".")
-        && ArchiveMemberPaths.above(installed).stream()
-            .anyMatch(folder -> !folder.isEmpty() && folders.containsKey(folder));
+  public boolean isInstalledPathInPackage(String installedPath) {
+    return !installedPath.startsWith(".")
+        && ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+            .anyMatch(directory ->
+                !directory.isEmpty() && sourceDirByInstalledDir.containsKey(directory));
   }
 
   /// Where the source would have an installed file. It may not exist.
-  public Optional<String> source(String installed) {
-    return Optional.ofNullable(files.get(installed))
-        .map(Entry::source)
+  public Optional<String> findSourcePath(String installedPath) {
+    return Optional.ofNullable(files.get(installedPath))
+        .map(PredictedFile::sourcePath)
         .or(() ->
-            ArchiveMemberPaths.above(installed).stream()
-                .filter(folder ->
-                    folders.containsKey(folder) && (!folder.isEmpty() || !installed.contains("/")))
+            ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+                .filter(directory ->
+                    sourceDirByInstalledDir.containsKey(directory)
+                        && (!directory.isEmpty() || !installedPath.contains("/")))
                 .findFirst()
-                .map(folder -> folders.get(folder) + installed.substring(folder.length())));
+                .map(directory ->
+                    sourceDirByInstalledDir.get(directory)
+                        + installedPath.substring(directory.length())));
   }
 
   /// Whether a path of the source is inside one of the project's packages.
-  public boolean isInPackage(String source) {
-    return ArchiveMemberPaths.above(source).stream().anyMatch(sourceFolders.get()::contains);
+  public boolean isSourcePathInPackage(String sourcePath) {
+    return ArchiveMemberPaths.ancestorDirectories(sourcePath).stream()
+        .anyMatch(packageSourceDirectories.get()::contains);
   }
 
   /// Whether the settings let the sdist leave out a file that a wheel has.
-  public boolean isUnpacked(String source) {
-    return unpacked.test(source);
+  public boolean mayBeOmittedFromSdist(String sourcePath) {
+    return sdistOmissionFilter.test(sourcePath);
   }
 
   /// Whether the settings name a path, in the source or installed, as a file for the version.
@@ -178,28 +194,28 @@ public final class PredictedWheelContents {
     return versionFiles.contains(path);
   }
 
-  void addVersionTemplate(Optional<String> source, Optional<String> template) {
-    if (source.isPresent() && !template.orElse("").isEmpty()) {
-      versionTemplates.put(ArchiveMemberPaths.normal(source.get()), template.orElseThrow());
+  void addVersionTemplate(Optional<String> sourcePath, Optional<String> template) {
+    if (sourcePath.isPresent() && !template.orElse("").isEmpty()) {
+      versionTemplates.put(ArchiveMemberPaths.normalize(sourcePath.get()), template.orElseThrow());
     }
   }
 
   /// The project's own template, from which setuptools-scm writes a path of the source.
-  public Optional<String> versionTemplate(String source) {
-    return Optional.ofNullable(versionTemplates.get(source));
+  public Optional<String> findVersionTemplate(String sourcePath) {
+    return Optional.ofNullable(versionTemplates.get(sourcePath));
   }
 
   /// The namespace packages of setuptools' old kind.
-  public Set<String> namespaces() {
-    return Collections.unmodifiableSet(namespaces);
+  public Set<String> legacyNamespacePackages() {
+    return Collections.unmodifiableSet(legacyNamespacePackages);
   }
 
   /// The text that the build writes at an installed path.
-  public Optional<String> written(String installed) {
-    return Optional.ofNullable(written.get(installed));
+  public Optional<String> findGeneratedText(String installedPath) {
+    return Optional.ofNullable(generatedTextByPath.get(installedPath));
   }
 
-  public DeclaredCompileTargets compiled() {
-    return compiled;
+  public DeclaredCompileTargets compileTargets() {
+    return compileTargets;
   }
 }

@@ -20,156 +20,163 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// The project's own code that a build runs, such as `setup.py` or a hook.
 public final class ProjectBuildScripts {
-  private static final int MOST_FILES = 200;
-  private static final int MOST_SCRIPTS = 1000;
-  private static final Pattern WORD = Pattern.compile("[\\w.-]+");
+  private static final int MAX_SCANNED_FILES = 200;
+  private static final int MAX_NON_PYTHON_SCRIPTS = 1000;
+  private static final Pattern WORD_PATTERN = Pattern.compile("[\\w.-]+");
 
-  private static final Pattern COMMENT = Pattern.compile("#\\[(=*+)\\[(?s:.*?)(?:]\\1]|\\z)|#.*");
-  private static final Pattern WRITES =
+  private static final Pattern COMMENT_PATTERN =
+      Pattern.compile("#\\[(=*+)\\[(?s:.*?)(?:]\\1]|\\z)|#.*");
+  private static final Pattern FILE_WRITING_CALL_PATTERN =
       Pattern.compile(
           "write(_text|_bytes|lines)?|dump|copy(2|file|tree|_file|_tree)|move|rename|unlink|rmtree|touch|truncate|system|[pP]open|check_call|(shutil|subprocess|fileinput)\\.\\w+|os\\.(copy|remove|replace|run|call)");
 
-  private final TrackingProjectFileReader folder;
-  private final Set<String> files = new TreeSet<>();
-  private final Set<String> words = new HashSet<>();
-  private final Set<String> mentioned = new HashSet<>();
-  private boolean writes;
-  private final Set<String> literals = new HashSet<>();
-  private final Set<String> imported = new HashSet<>();
-  private final Set<String> plugIns = new TreeSet<>();
-  private final Set<String> helpers = new TreeSet<>();
-  private final Supplier<Set<String>> names = new Lazy<>(this::names);
-  private final Deque<String> unread = new ArrayDeque<>();
+  private final TrackingProjectFileReader projectFiles;
+  private final Set<String> entryScripts = new TreeSet<>();
+  private final Set<String> wordsIncludingComments = new HashSet<>();
+  private final Set<String> wordsInCode = new HashSet<>();
+  private boolean hasFileWritingCall;
+  private final Set<String> stringLiterals = new HashSet<>();
+  private final Set<String> importedModulePaths = new HashSet<>();
+  private final Set<String> plugins = new TreeSet<>();
+  private final Set<String> helperScripts = new TreeSet<>();
+  private final Supplier<Set<String>> referencedPathSegments =
+      new Lazy<>(this::collectPathSegments);
+  private final Deque<String> pendingScripts = new ArrayDeque<>();
 
-  ProjectBuildScripts(TrackingProjectFileReader folder) {
-    this.folder = folder;
+  ProjectBuildScripts(TrackingProjectFileReader projectFiles) {
+    this.projectFiles = projectFiles;
   }
 
-  void add(String path) {
-    if (folder.has(path) && files.add(ArchiveMemberPaths.normal(path))) {
-      unread.add(ArchiveMemberPaths.normal(path));
+  void addEntryScript(String path) {
+    if (projectFiles.hasFile(path) && entryScripts.add(ArchiveMemberPaths.normalize(path))) {
+      pendingScripts.add(ArchiveMemberPaths.normalize(path));
     }
   }
 
-  /// Notes a further script, which one of the [#files] runs.
-  void addHelper(String path) {
-    helpers.add(path);
+  /// Notes a further script, which one of the [#entryScripts] runs.
+  void addHelperScript(String path) {
+    helperScripts.add(path);
   }
 
   /// Notes a build hook that another package provides.
-  void addPlugIn(String name) {
-    plugIns.add(name);
+  void addPlugin(String name) {
+    plugins.add(name);
   }
 
   /// The file or plug-in that may write files during a build. It is a hint for readers, and grants
   /// nothing.
-  public Optional<String> hook() {
+  public Optional<String> findFileWritingHook() {
     return Stream.concat(
-            files.stream()
+            entryScripts.stream()
                 .filter(path ->
                     path.equals("setup.py")
-                        ? mayWrite() || mentions("build_py")
+                        ? mayWriteFiles() || mentionsInCode("build_py")
                         : !path.endsWith(".toml")),
-            plugIns.stream())
+            plugins.stream())
         .findFirst();
   }
 
   /// Notes a module that the build imports.
-  void imports(String module) {
-    words.add(ArchiveMemberPaths.topName(module));
-    mentioned.add(ArchiveMemberPaths.topName(module));
+  void addImportedModule(String module) {
+    wordsIncludingComments.add(ArchiveMemberPaths.topLevelName(module));
+    wordsInCode.add(ArchiveMemberPaths.topLevelName(module));
   }
 
   /// The files that a build starts with.
-  public Set<String> files() {
-    return Collections.unmodifiableSet(files);
+  public Set<String> entryScripts() {
+    return Collections.unmodifiableSet(entryScripts);
   }
 
   /// Whether the code, or a helper that it imports, may name a file or folder. This can only
   /// refuse.
-  public boolean mayUse(String name) {
-    read();
-    return words.contains(name);
+  public boolean mayReferTo(String name) {
+    scanPendingScripts();
+    return wordsIncludingComments.contains(name);
   }
 
   /// The same outside comments and docstrings, so this may grant something.
-  public boolean mentions(String name) {
-    read();
-    return mentioned.contains(name);
+  public boolean mentionsInCode(String name) {
+    scanPendingScripts();
+    return wordsInCode.contains(name);
   }
 
   /// Whether the code may change files before the backend copies them.
-  public boolean mayWrite() {
-    read();
-    return writes;
+  public boolean mayWriteFiles() {
+    scanPendingScripts();
+    return hasFileWritingCall;
   }
 
   /// Whether the code has exactly this string.
-  public boolean hasLiteral(String text) {
-    read();
-    return literals.contains(text);
+  public boolean hasStringLiteral(String text) {
+    scanPendingScripts();
+    return stringLiterals.contains(text);
   }
 
   /// Whether a string or an import of the code has a file or folder of this name in its path.
-  public boolean names(String name) {
-    return names.get().contains(name);
+  public boolean referencesPathSegment(String name) {
+    return referencedPathSegments.get().contains(name);
   }
 
-  private Set<String> names() {
-    read();
-    Set<String> texts = new HashSet<>(literals);
-    texts.addAll(imported);
+  private Set<String> collectPathSegments() {
+    scanPendingScripts();
+    Set<String> candidatePaths = new HashSet<>(stringLiterals);
+    candidatePaths.addAll(importedModulePaths);
     Stream.of(
-            files.stream(),
-            helpers.stream(),
-            literals.stream().filter(text -> text.endsWith(".json") && folder.has(text)))
+            entryScripts.stream(),
+            helperScripts.stream(),
+            stringLiterals.stream()
+                .filter(text -> text.endsWith(".json") && projectFiles.hasFile(text)))
         .flatMap(Function.identity())
         .filter(path -> !path.endsWith(".py"))
-        .limit(MOST_SCRIPTS)
+        .limit(MAX_NON_PYTHON_SCRIPTS)
         .forEach(path ->
-            WORD.matcher(withoutComments(folder.tree.text(ArchiveMemberPaths.normal(path))))
+            WORD_PATTERN
+                .matcher(
+                    stripComments(projectFiles.tree.readText(ArchiveMemberPaths.normalize(path))))
                 .results()
-                .forEach(word -> texts.add(word.group())));
-    return texts.stream().flatMap(text -> Stream.of(text.split("/"))).collect(Collectors.toSet());
+                .forEach(word -> candidatePaths.add(word.group())));
+    return candidatePaths.stream()
+        .flatMap(text -> Stream.of(text.split("/")))
+        .collect(Collectors.toSet());
   }
 
-  private void read() {
-    Set<String> seen = new HashSet<>();
-    while (!unread.isEmpty() && seen.size() < MOST_FILES) {
-      String path = unread.pop();
-      if (seen.add(path)) {
-        String text = folder.tree.text(path);
+  private void scanPendingScripts() {
+    Set<String> scannedPaths = new HashSet<>();
+    while (!pendingScripts.isEmpty() && scannedPaths.size() < MAX_SCANNED_FILES) {
+      String path = pendingScripts.pop();
+      if (scannedPaths.add(path)) {
+        String text = projectFiles.tree.readText(path);
         PythonParser.parse(path.endsWith(".py") ? text : "(")
             .ifPresentOrElse(
-                script -> read(script, files.contains(path)),
+                script -> scanPythonScript(script, entryScripts.contains(path)),
                 () -> {
-                  note(text, words);
-                  note(withoutComments(text), mentioned);
+                  collectWords(text, wordsIncludingComments);
+                  collectWords(stripComments(text), wordsInCode);
                 });
       }
     }
-    unread.clear();
+    pendingScripts.clear();
   }
 
-  private static String withoutComments(String script) {
-    return COMMENT.matcher(script).replaceAll("");
+  private static String stripComments(String script) {
+    return COMMENT_PATTERN.matcher(script).replaceAll("");
   }
 
-  private void read(PythonAstNode script, boolean isEntry) {
+  private void scanPythonScript(PythonAstNode script, boolean isEntryScript) {
     Set<PythonAstNode> statements = Collections.newSetFromMap(new IdentityHashMap<>());
     for (PythonAstNode node : script.walk()) {
       if (node.kind() == PythonAstNode.Kind.BLOCK) {
         statements.addAll(node.children());
       }
-      writes |= node.kind() == PythonAstNode.Kind.CALL && isWriting(node);
-      note(node, isEntry, statements.contains(node));
+      hasFileWritingCall |= node.kind() == PythonAstNode.Kind.CALL && isFileWritingCall(node);
+      recordStringOrImport(node, isEntryScript, statements.contains(node));
     }
   }
 
-  private static boolean isWriting(PythonAstNode call) {
+  private static boolean isFileWritingCall(PythonAstNode call) {
     PythonAstNode function = call.child(0);
     // A plain name may be imported from a module such as `os`.
-    String owner =
+    String receiverName =
         function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.child(0).text() : "os";
     // That of a string takes two arguments, that of a path one.
     if (function.text().equals("replace") && call.children().size() == 2) {
@@ -184,31 +191,32 @@ public final class ProjectBuildScripts {
               mode.kind() == PythonAstNode.Kind.STRING
                   && mode.text().matches("[rbt]*[wax+][bt+]*"));
     }
-    return !owner.matches("std(out|err)")
-        && (WRITES.matcher(function.text()).matches()
-            || WRITES.matcher(owner + "." + function.text()).matches());
+    return !receiverName.matches("std(out|err)")
+        && (FILE_WRITING_CALL_PATTERN.matcher(function.text()).matches()
+            || FILE_WRITING_CALL_PATTERN.matcher(receiverName + "." + function.text()).matches());
   }
 
-  private void note(PythonAstNode node, boolean isEntry, boolean isStatement) {
+  private void recordStringOrImport(
+      PythonAstNode node, boolean isEntryScript, boolean isStatement) {
     if (node.kind() == PythonAstNode.Kind.STRING || node.kind() == PythonAstNode.Kind.F_STRING) {
       String text = node.text().replaceAll("https?://\\S+", "");
-      note(text, words);
+      collectWords(text, wordsIncludingComments);
       if (!isStatement) {
-        literals.add(node.text());
-        note(text, mentioned);
+        stringLiterals.add(node.text());
+        collectWords(text, wordsInCode);
       }
-    } else if (node.kind() == PythonAstNode.Kind.IMPORT && isEntry) {
+    } else if (node.kind() == PythonAstNode.Kind.IMPORT && isEntryScript) {
       String module = node.child(0).text().replace('.', '/');
-      imports(module);
-      imported.add(module);
-      Stream.of(module, ArchiveMemberPaths.normal(ArchiveMemberPaths.folder(module)))
+      addImportedModule(module);
+      importedModulePaths.add(module);
+      Stream.of(module, ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(module)))
           .flatMap(path -> Stream.of(path + ".py", path + "/__init__.py"))
-          .filter(folder::has)
-          .forEach(unread::add);
+          .filter(projectFiles::hasFile)
+          .forEach(pendingScripts::add);
     }
   }
 
-  private static void note(String text, Set<String> words) {
-    WORD.matcher(text).results().forEach(word -> words.add(word.group()));
+  private static void collectWords(String text, Set<String> words) {
+    WORD_PATTERN.matcher(text).results().forEach(word -> words.add(word.group()));
   }
 }

@@ -22,188 +22,208 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 ///
 /// [MarkerImplicationSolver] compares the markers.
 public final class RequirementSetComparer {
-  private static final int MOST_WORK = 4_000_000;
-  private static final int MOST_ALIKE = 200;
-  private static final int MOST_LINES = 20_000;
-  private static final int MOST_DEPTH = 6;
-  private static final Pattern VERSION = Pattern.compile("\\d[\\w.!+-]*");
-  private static final Pattern NUMBERS = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
+  private static final int MAX_STEPS = 4_000_000;
+  private static final int MAX_CANDIDATES_PER_PACKAGE = 200;
+  private static final int MAX_EXPANDED_REQUIREMENTS = 20_000;
+  private static final int MAX_EXTRA_NESTING_DEPTH = 6;
+  private static final Pattern VERSION_PATTERN = Pattern.compile("\\d[\\w.!+-]*");
+  private static final Pattern RELEASE_SEGMENT_PATTERN =
+      Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
 
-  private static final Marker ALWAYS = Marker.parse("python_version >= '0'");
-  private static final Marker NEVER = Marker.parse("python_version < '0'");
+  private static final Marker ALWAYS_TRUE_MARKER = Marker.parse("python_version >= '0'");
+  private static final Marker ALWAYS_FALSE_MARKER = Marker.parse("python_version < '0'");
 
-  private final String project;
-  private final Optional<VersionSpecifierSet> pythons;
-  private final List<DeclaredRequirement> lines;
-  private final Map<DeclaredRequirement.Target, List<DeclaredRequirement>> byTarget;
-  private long work;
+  private final String projectName;
+  private final Optional<VersionSpecifierSet> requiresPython;
+  private final List<DeclaredRequirement> requirements;
+  private final Map<DeclaredRequirement.RequiredPackage, List<DeclaredRequirement>>
+      requirementsByPackage;
+  private long stepCount;
 
   /// The requirements of one project.
   ///
-  /// @param pythons those that the project supports; a backend may drop a marker that holds for all
+  /// @param requiresPython those that the project supports; a backend may drop a marker that holds
+  ///   for all
   public RequirementSetComparer(
-      Collection<DeclaredRequirement> lines,
-      ProjectName project,
-      Optional<VersionSpecifierSet> pythons) {
-    this.project = project.value();
-    this.pythons = pythons;
-    this.lines = List.copyOf(lines);
-    byTarget =
-        expanded(this.lines).stream().collect(Collectors.groupingBy(DeclaredRequirement::target));
+      Collection<DeclaredRequirement> requirements,
+      ProjectName projectName,
+      Optional<VersionSpecifierSet> requiresPython) {
+    this.projectName = projectName.value();
+    this.requiresPython = requiresPython;
+    this.requirements = List.copyOf(requirements);
+    requirementsByPackage =
+        expandSelfReferences(this.requirements).stream()
+            .collect(Collectors.groupingBy(DeclaredRequirement::requiredPackage));
   }
 
   /// Those of these lines that require anything that this set does not.
-  public List<DeclaredRequirement> lacks(List<DeclaredRequirement> others) {
-    return others.stream()
-        .filter(line ->
-            !covers(line)
-                && !(isOwn(line)
-                    && replaced(line, lines).allMatch(this::covers)
-                    && replaced(line, others).allMatch(this::covers)))
+  public List<DeclaredRequirement> findUncovered(List<DeclaredRequirement> otherRequirements) {
+    return otherRequirements.stream()
+        .filter(requirement ->
+            !covers(requirement)
+                && !(isSelfReference(requirement)
+                    && resolveSelfReference(requirement, requirements).allMatch(this::covers)
+                    && resolveSelfReference(requirement, otherRequirements).allMatch(this::covers)))
         .toList();
   }
 
   /// The same for published lines. A backend may drop a line that no supported Python needs, but it
   /// adds none.
-  public List<DeclaredRequirement> undeclared(List<DeclaredRequirement> published) {
-    Set<DeclaredRequirement> lacking = new HashSet<>(lacks(published));
-    return published.stream()
-        .filter(line ->
-            lacking.contains(line) || (!isOwn(line) && !byTarget.containsKey(line.target())))
+  public List<DeclaredRequirement> findUndeclared(List<DeclaredRequirement> publishedRequirements) {
+    Set<DeclaredRequirement> uncoveredRequirements =
+        new HashSet<>(findUncovered(publishedRequirements));
+    return publishedRequirements.stream()
+        .filter(requirement ->
+            uncoveredRequirements.contains(requirement)
+                || (!isSelfReference(requirement)
+                    && !requirementsByPackage.containsKey(requirement.requiredPackage())))
         .toList();
   }
 
-  private boolean isOwn(DeclaredRequirement line) {
-    return line.target().name().equals(project)
-        && line.target().url().isEmpty()
-        && !line.mayApplyWithoutExtras();
+  private boolean isSelfReference(DeclaredRequirement requirement) {
+    return requirement.requiredPackage().name().equals(projectName)
+        && requirement.requiredPackage().url().isEmpty()
+        && !requirement.mayApplyWithoutExtras();
   }
 
   /// hatchling replaces a project's own extras by their requirements.
-  private List<DeclaredRequirement> expanded(List<DeclaredRequirement> given) {
-    List<DeclaredRequirement> all = new ArrayList<>(given);
-    given.stream()
-        .filter(this::isOwn)
-        .flatMap(own -> replaced(own, given))
-        .limit(MOST_LINES)
-        .forEach(all::add);
-    return all;
+  private List<DeclaredRequirement> expandSelfReferences(
+      List<DeclaredRequirement> declaredRequirements) {
+    List<DeclaredRequirement> expandedRequirements = new ArrayList<>(declaredRequirements);
+    declaredRequirements.stream()
+        .filter(this::isSelfReference)
+        .flatMap(selfReference -> resolveSelfReference(selfReference, declaredRequirements))
+        .limit(MAX_EXPANDED_REQUIREMENTS)
+        .forEach(expandedRequirements::add);
+    return expandedRequirements;
   }
 
-  private Stream<DeclaredRequirement> replaced(
-      DeclaredRequirement own, List<DeclaredRequirement> given) {
-    List<DeclaredRequirement> all = new ArrayList<>();
-    List<DeclaredRequirement> level = List.of(own);
-    for (int depth = 0; depth < MOST_DEPTH && !level.isEmpty(); depth++) {
-      List<DeclaredRequirement> next = new ArrayList<>();
-      for (DeclaredRequirement outer : level) {
-        work += (long) given.size() * outer.target().extras().size();
-        if (isExhausted()) {
-          return Stream.of(own);
+  private Stream<DeclaredRequirement> resolveSelfReference(
+      DeclaredRequirement selfReference, List<DeclaredRequirement> declaredRequirements) {
+    List<DeclaredRequirement> expandedRequirements = new ArrayList<>();
+    List<DeclaredRequirement> currentLevel = List.of(selfReference);
+    for (int depth = 0; depth < MAX_EXTRA_NESTING_DEPTH && !currentLevel.isEmpty(); depth++) {
+      List<DeclaredRequirement> nextLevel = new ArrayList<>();
+      for (DeclaredRequirement parentReference : currentLevel) {
+        stepCount +=
+            (long) declaredRequirements.size() * parentReference.requiredPackage().extras().size();
+        if (isStepLimitExceeded()) {
+          return Stream.of(selfReference);
         }
-        for (DeclaredRequirement line : given) {
-          for (String extra : outer.target().extras()) {
-            if (line.extras().anyMatch(extra::equals)) {
-              work += 100;
-              List<Marker> markers = new ArrayList<>(outer.markers());
-              line.markers().forEach(marker -> markers.add(withExtra(marker, extra)));
-              (isOwn(line) ? next : all)
+        for (DeclaredRequirement requirement : declaredRequirements) {
+          for (String extra : parentReference.requiredPackage().extras()) {
+            if (requirement.extras().anyMatch(extra::equals)) {
+              stepCount += 100;
+              List<Marker> markers = new ArrayList<>(parentReference.markers());
+              requirement.markers().forEach(marker -> markers.add(substituteExtra(marker, extra)));
+              (isSelfReference(requirement) ? nextLevel : expandedRequirements)
                   .add(
                       new DeclaredRequirement(
-                          line.text(), line.target(), line.versions(), markers));
+                          requirement.text(),
+                          requirement.requiredPackage(),
+                          requirement.versionAlternatives(),
+                          markers));
             }
           }
         }
       }
-      level = next;
+      currentLevel = nextLevel;
     }
-    return all.stream();
+    return expandedRequirements.stream();
   }
 
   /// Beyond the limit of work, only equal markers count as equal.
-  private boolean isExhausted() {
-    return work > MOST_WORK;
+  private boolean isStepLimitExceeded() {
+    return stepCount > MAX_STEPS;
   }
 
-  private static Marker withExtra(Marker marker, String extra) {
+  private static Marker substituteExtra(Marker marker, String extra) {
     return switch (marker) {
-      case Marker.Compound(List<Marker> parts, List<String> words) ->
-          new Marker.Compound(parts.stream().map(part -> withExtra(part, extra)).toList(), words);
-      case Marker.Comparison one
-          when DeclaredRequirement.variable(one).equals("extra")
-              && one.operator().matches("==|!=") ->
-          DeclaredRequirement.literal(one).equals(extra) == one.operator().equals("==")
-              ? ALWAYS
-              : NEVER;
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          new Marker.Compound(
+              operands.stream().map(operand -> substituteExtra(operand, extra)).toList(),
+              operators);
+      case Marker.Comparison comparison
+          when DeclaredRequirement.variableNameOf(comparison).equals("extra")
+              && comparison.operator().matches("==|!=") ->
+          DeclaredRequirement.literalValueOf(comparison).equals(extra)
+                  == comparison.operator().equals("==")
+              ? ALWAYS_TRUE_MARKER
+              : ALWAYS_FALSE_MARKER;
       // It now speaks of another extra than the user's, so it equals no other comparison.
-      case Marker.Comparison one when DeclaredRequirement.variable(one).equals("extra") ->
+      case Marker.Comparison comparison
+          when DeclaredRequirement.variableNameOf(comparison).equals("extra") ->
           new Marker.Comparison(
               Marker.Operand.variable("extra " + extra),
               "==",
-              Marker.Operand.literal(one.toString()));
-      case Marker.Comparison one -> one;
+              Marker.Operand.literal(comparison.toString()));
+      case Marker.Comparison comparison -> comparison;
     };
   }
 
-  private boolean covers(DeclaredRequirement line) {
-    List<DeclaredRequirement> alike =
-        byTarget.getOrDefault(line.target(), List.of()).stream()
-            .limit(MOST_ALIKE)
-            .filter(other ->
-                other.versions().equals(line.versions())
-                    || (!isExhausted() && sameVersions(other.versions(), line.versions())))
+  private boolean covers(DeclaredRequirement requirement) {
+    List<DeclaredRequirement> candidates =
+        requirementsByPackage.getOrDefault(requirement.requiredPackage(), List.of()).stream()
+            .limit(MAX_CANDIDATES_PER_PACKAGE)
+            .filter(candidate ->
+                candidate.versionAlternatives().equals(requirement.versionAlternatives())
+                    || (!isStepLimitExceeded()
+                        && allowSameVersions(
+                            candidate.versionAlternatives(), requirement.versionAlternatives())))
             .toList();
-    if (alike.stream()
-        .anyMatch(other ->
-            other.markers().isEmpty()
-                ? line.markers().isEmpty()
-                : other.markers().equals(line.markers()))) {
+    if (candidates.stream()
+        .anyMatch(candidate ->
+            candidate.markers().isEmpty()
+                ? requirement.markers().isEmpty()
+                : candidate.markers().equals(requirement.markers()))) {
       return true;
     }
-    MarkerImplicationSolver forms = new MarkerImplicationSolver(pythons);
-    boolean implied = !isExhausted() && forms.implies(line, alike);
-    work += forms.steps();
-    return implied;
+    MarkerImplicationSolver solver = new MarkerImplicationSolver(requiresPython);
+    boolean isImplied = !isStepLimitExceeded() && solver.implies(requirement, candidates);
+    stepCount += solver.stepCount();
+    return isImplied;
   }
 
   /// Whether two sets of alternatives allow the same versions.
-  public static boolean sameVersions(
-      List<VersionSpecifierSet> one, List<VersionSpecifierSet> other) {
-    String both = one + " " + other;
-    return one.isEmpty() == other.isEmpty()
-        && both.length() < 2000
-        && namesPrerelease(one) == namesPrerelease(other)
-        && probes(both)
+  public static boolean allowSameVersions(
+      List<VersionSpecifierSet> first, List<VersionSpecifierSet> second) {
+    String combinedText = first + " " + second;
+    return first.isEmpty() == second.isEmpty()
+        && combinedText.length() < 2000
+        && mentionsPrerelease(first) == mentionsPrerelease(second)
+        && generateBoundaryVersions(combinedText)
             .flatMap(text -> Version.tryParse(text).stream())
             .allMatch(version ->
-                one.stream().anyMatch(set -> set.contains(version))
-                    == other.stream().anyMatch(set -> set.contains(version)));
+                first.stream().anyMatch(specifiers -> specifiers.contains(version))
+                    == second.stream().anyMatch(specifiers -> specifiers.contains(version)));
   }
 
   /// Installers then take pre-releases too.
-  private static boolean namesPrerelease(List<VersionSpecifierSet> sets) {
-    return VERSION
-        .matcher(sets.toString())
+  private static boolean mentionsPrerelease(List<VersionSpecifierSet> specifierSets) {
+    return VERSION_PATTERN
+        .matcher(specifierSets.toString())
         .results()
-        .flatMap(found -> Version.tryParse(found.group()).stream())
+        .flatMap(match -> Version.tryParse(match.group()).stream())
         .anyMatch(Version::isPrerelease);
   }
 
   /// The versions in a text, and their neighbours on both sides.
-  static Stream<String> probes(String text) {
-    Set<String> probes = new TreeSet<>(Set.of("0.0.1", "99999999"));
-    VERSION
+  static Stream<String> generateBoundaryVersions(String text) {
+    Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
+    VERSION_PATTERN
         .matcher(text)
         .results()
         .map(MatchResult::group)
         .forEach(version -> {
-          probes.add(version);
-          Matcher release = NUMBERS.matcher(version);
+          boundaryVersions.add(version);
+          Matcher releaseMatcher = RELEASE_SEGMENT_PATTERN.matcher(version);
           String prefix = "";
           for (String part :
-              release.lookingAt() ? (release.group() + ".0").split("\\.") : new String[0]) {
+              releaseMatcher.lookingAt()
+                  ? (releaseMatcher.group() + ".0").split("\\.")
+                  : new String[0]) {
             long number = Long.parseLong(part);
-            probes.addAll(
+            boundaryVersions.addAll(
                 List.of(
                     prefix + number,
                     prefix + (number + 1),
@@ -212,6 +232,6 @@ public final class RequirementSetComparer {
             prefix += part + ".";
           }
         });
-    return probes.stream();
+    return boundaryVersions.stream();
   }
 }

@@ -8,52 +8,62 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// scikit-build-core copies packages, and CMake installs whatever it likes: the plan is open.
 final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TomlTableReader settings = build.pyproject().tableAt("tool.scikit-build");
-    TomlTableReader wheel = settings.tableAt("wheel");
-    PredictedWheelContents plan = build.plan();
-    plan.open();
-    if (wheel.isTable("packages")) {
-      wheel
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TomlTableReader settings = context.pyproject().tableAt("tool.scikit-build");
+    TomlTableReader wheelSettings = settings.tableAt("wheel");
+    PredictedWheelContents predictedContents = context.predictedContents();
+    predictedContents.markIncomplete();
+    if (wheelSettings.isTable("packages")) {
+      wheelSettings
           .tableAt("packages")
           .toStringMap()
-          .forEach((to, from) -> ConventionalPackageLayout.install(build, from, to, true));
+          .forEach((wheelPath, sourcePath) ->
+              ConventionalPackageLayout.addModuleOrPackage(context, sourcePath, wheelPath, true));
     } else {
-      wheel
+      wheelSettings
           .strings("packages")
-          .forEach(from ->
-              ConventionalPackageLayout.install(
-                  build, from, ArchiveMemberPaths.name(ArchiveMemberPaths.normal(from)), true));
+          .forEach(sourcePath ->
+              ConventionalPackageLayout.addModuleOrPackage(
+                  context,
+                  sourcePath,
+                  ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath)),
+                  true));
     }
-    if (plan.files().isEmpty()) {
-      ConventionalPackageLayout.install(build);
+    if (predictedContents.files().isEmpty()) {
+      ConventionalPackageLayout.addDiscoveredPackages(context);
     }
-    plan.own(wheel.optionalString("install-dir").orElse(build.moduleName()), build.moduleName());
-    GitignorePatterns excluded =
-        GitignorePatterns.of(wheel.strings("exclude").stream(), build.folder());
-    plan.remove((installed, source) -> excluded.matches(installed) || excluded.matches(source));
-    plan.unpacked =
-        GitignorePatterns.of(
+    predictedContents.addPackageDirectory(
+        wheelSettings.optionalString("install-dir").orElse(context.moduleName()),
+        context.moduleName());
+    GitignorePatterns excludePatterns =
+        GitignorePatterns.parse(wheelSettings.strings("exclude").stream(), context.projectFiles());
+    predictedContents.removeIf((wheelPath, sourcePath) ->
+        excludePatterns.matches(wheelPath) || excludePatterns.matches(sourcePath));
+    predictedContents.sdistOmissionFilter =
+        GitignorePatterns.parse(
                 Stream.concat(
                     settings.tableAt("sdist").strings("exclude").stream(),
-                    build.folder().text(".gitignore").lines()),
-                build.folder())
+                    context.projectFiles().readText(".gitignore").lines()),
+                context.projectFiles())
             ::matches;
     settings
         .tables("generate")
-        .forEach(file -> plan.versionFiles.add(ArchiveMemberPaths.normal(file.string("path"))));
-    build
-        .code()
-        .add(
+        .forEach(generateEntry ->
+            predictedContents.versionFiles.add(
+                ArchiveMemberPaths.normalize(generateEntry.string("path"))));
+    context
+        .buildScripts()
+        .addEntryScript(
             ArchiveMemberPaths.join(
                 settings.tableAt("cmake").optionalString("source-dir").orElse(""),
                 "CMakeLists.txt"));
-    build.folder().tree.paths().stream()
+    context.projectFiles().tree.paths().stream()
         .filter(path -> path.endsWith("/CMakeLists.txt") && !FileExecutionRisk.isTestOrSample(path))
-        .forEach(build.code()::addHelper);
-    plan.compiled.unnamed =
-        !wheel.has("cmake") || wheel.isTrue("cmake") || settings.has("overrides");
-    CompiledPythonModuleFinder.byFiles(build);
-    return DeclaredProjectMetadata.of(build.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+        .forEach(context.buildScripts()::addHelperScript);
+    predictedContents.compileTargets.hasDynamicTargets =
+        !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");
+    CompiledPythonModuleFinder.markCythonModules(context);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }
 }

@@ -14,19 +14,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.proof.project.SetupPyExpressionValue.Items;
-import org.asaman.proof.project.SetupPyExpressionValue.Mapping;
-import org.asaman.proof.project.SetupPyExpressionValue.Place;
+import org.asaman.proof.project.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.project.SetupPyExpressionValue.ListValue;
+import org.asaman.proof.project.SetupPyExpressionValue.PathValue;
+import org.asaman.proof.project.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.project.SetupPyExpressionValue.Symbol;
-import org.asaman.proof.project.SetupPyExpressionValue.Text;
-import org.asaman.proof.project.SetupPyExpressionValue.Unknown;
+import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// The operators, methods and library functions that a [SetupPyStaticEvaluator] can follow. Paths
 /// start at the project's folder.
-record SetupPyBuiltinEvaluator(TrackingProjectFileReader folder, SetupPyStaticEvaluator script) {
-  private static final Pattern PLACEHOLDER = Pattern.compile("%s|\\{}");
-  private static final Map<String, String> FINDERS =
+record SetupPyBuiltinEvaluator(
+    TrackingProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
+  private static final Pattern FORMAT_PLACEHOLDER_PATTERN = Pattern.compile("%s|\\{}");
+  private static final Map<String, String> PACKAGE_FINDER_ALIASES =
       Map.of(
           "PackageFinder.find",
           "find_packages",
@@ -34,323 +35,354 @@ record SetupPyBuiltinEvaluator(TrackingProjectFileReader folder, SetupPyStaticEv
           "find_namespace_packages");
 
   /// What a loop over a value gets.
-  List<SetupPyExpressionValue> items(SetupPyExpressionValue value) {
+  List<SetupPyExpressionValue> iterate(SetupPyExpressionValue value) {
     List<SetupPyExpressionValue> items =
         switch (value) {
-          case Items(List<SetupPyExpressionValue> all, _) -> List.copyOf(all);
-          case Mapping mapping -> pairs(mapping, (key, _) -> new Text(key));
-          case Place(String path) when folder.has(path) ->
-              folder
-                  .text(path)
+          case ListValue(List<SetupPyExpressionValue> elements, _) -> List.copyOf(elements);
+          case DictValue mapping -> mapDictEntries(mapping, (key, _) -> new StringValue(key));
+          case PathValue(String path) when projectFiles.hasFile(path) ->
+              projectFiles
+                  .readText(path)
                   .lines()
-                  .<SetupPyExpressionValue>map(line -> new Text(line + "\n"))
+                  .<SetupPyExpressionValue>map(line -> new StringValue(line + "\n"))
                   .toList();
-          case SetupPyExpressionValue.OneOf(List<SetupPyExpressionValue> options) ->
-              options.stream()
-                  .filter(option -> !option.isNothing())
-                  .flatMap(option -> items(option).stream())
-                  .map(SetupPyExpressionValue::maybe)
+          case SetupPyExpressionValue.OneOf(List<SetupPyExpressionValue> alternatives) ->
+              alternatives.stream()
+                  .filter(alternative -> !alternative.isNoneOrAbsent())
+                  .flatMap(alternative -> iterate(alternative).stream())
+                  .map(SetupPyExpressionValue::orAbsent)
                   .toList();
-          default -> List.of(new Unknown(List.of(value)).maybe());
+          default -> List.of(new UnknownValue(List.of(value)).orAbsent());
         };
-    script.spend(items.size() / 4);
+    evaluator.consumeSteps(items.size() / 4);
     return items;
   }
 
-  private static List<SetupPyExpressionValue> pairs(
-      Mapping mapping, BiFunction<String, SetupPyExpressionValue, SetupPyExpressionValue> each) {
+  private static List<SetupPyExpressionValue> mapDictEntries(
+      DictValue mapping,
+      BiFunction<String, SetupPyExpressionValue, SetupPyExpressionValue> entryMapper) {
     return Stream.concat(
             mapping.entries().entrySet().stream()
                 .map(entry -> {
-                  SetupPyExpressionValue item = each.apply(entry.getKey(), entry.getValue());
-                  return entry.getValue().isPresent() ? item : item.maybe();
+                  SetupPyExpressionValue item = entryMapper.apply(entry.getKey(), entry.getValue());
+                  return entry.getValue().isAlwaysPresent() ? item : item.orAbsent();
                 }),
-            mapping.rest().stream().map(rest -> new Unknown(List.of(rest)).maybe()))
+            mapping.unknownEntrySources().stream()
+                .map(unknownSource -> new UnknownValue(List.of(unknownSource)).orAbsent()))
         .toList();
   }
 
-  private SetupPyExpressionValue list(List<SetupPyExpressionValue> items) {
-    script.spend(items.size() / 4);
-    return new Items(new ArrayList<>(items), script.branch);
+  private SetupPyExpressionValue createList(List<SetupPyExpressionValue> items) {
+    evaluator.consumeSteps(items.size() / 4);
+    return new ListValue(new ArrayList<>(items), evaluator.currentBranch);
   }
 
-  private SetupPyExpressionValue texts(Collection<String> texts) {
-    return list(texts.stream().<SetupPyExpressionValue>map(Text::new).toList());
+  private SetupPyExpressionValue stringList(Collection<String> stringList) {
+    return createList(stringList.stream().<SetupPyExpressionValue>map(StringValue::new).toList());
   }
 
-  private SetupPyExpressionValue string(String text) {
-    script.spend(text.length() / 100);
-    return new Text(text);
+  private SetupPyExpressionValue createString(String text) {
+    evaluator.consumeSteps(text.length() / 100);
+    return new StringValue(text);
   }
 
-  SetupPyExpressionValue text(SetupPyExpressionValue value) {
-    return value.asText().map(this::string).orElseGet(() -> new Unknown(List.of(value)));
+  SetupPyExpressionValue toStringValue(SetupPyExpressionValue value) {
+    return value.asText().map(this::createString).orElseGet(() -> new UnknownValue(List.of(value)));
   }
 
   /// Applies something to each value that this may be.
-  private static SetupPyExpressionValue each(
-      SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> change) {
-    return value.options().stream()
-        .filter(SetupPyExpressionValue::isPresent)
-        .map(change)
+  private static SetupPyExpressionValue mapAlternatives(
+      SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> mapper) {
+    return value.alternatives().stream()
+        .filter(SetupPyExpressionValue::isAlwaysPresent)
+        .map(mapper)
         .reduce(SetupPyExpressionValue::either)
         .orElse(SetupPyConstantValues.UNKNOWN);
   }
 
-  SetupPyExpressionValue attribute(SetupPyExpressionValue owner, String name) {
-    return each(
-        owner,
-        one ->
-            switch (one) {
-              case Symbol(String outer) when outer.length() < 200 -> new Symbol(outer + "." + name);
-              case Place(String path) when name.equals("parent") ->
-                  new Place(ArchiveMemberPaths.join(path, ".."));
-              case Place(String path)
-                  when name.equals("name") && !ArchiveMemberPaths.normal(path).isEmpty() ->
-                  new Text(ArchiveMemberPaths.name(path));
-              default -> new Unknown(List.of(one));
+  SetupPyExpressionValue evaluateAttribute(SetupPyExpressionValue receiver, String name) {
+    return mapAlternatives(
+        receiver,
+        alternative ->
+            switch (alternative) {
+              case Symbol(String qualifier) when qualifier.length() < 200 ->
+                  new Symbol(qualifier + "." + name);
+              case PathValue(String path) when name.equals("parent") ->
+                  new PathValue(ArchiveMemberPaths.join(path, ".."));
+              case PathValue(String path)
+                  when name.equals("name") && !ArchiveMemberPaths.normalize(path).isEmpty() ->
+                  new StringValue(ArchiveMemberPaths.fileName(path));
+              default -> new UnknownValue(List.of(alternative));
             });
   }
 
-  SetupPyExpressionValue index(SetupPyExpressionValue owner, SetupPyExpressionValue key) {
-    return each(
-        owner,
-        one ->
-            switch (one) {
-              case Mapping mapping
-                  when key instanceof Text(String text) && mapping.entries().containsKey(text) ->
-                  each(mapping.get(text), value -> value);
-              case Items(List<SetupPyExpressionValue> items, _)
+  SetupPyExpressionValue evaluateSubscript(
+      SetupPyExpressionValue receiver, SetupPyExpressionValue key) {
+    return mapAlternatives(
+        receiver,
+        alternative ->
+            switch (alternative) {
+              case DictValue mapping
+                  when key instanceof StringValue(String text)
+                      && mapping.entries().containsKey(text) ->
+                  mapAlternatives(mapping.get(text), value -> value);
+              case ListValue(List<SetupPyExpressionValue> items, _)
                   when key instanceof Symbol(String number)
                       && number.matches("\\d{1,4}")
                       && Integer.parseInt(number) < items.size()
-                      && items.stream().allMatch(SetupPyExpressionValue::isPresent) ->
+                      && items.stream().allMatch(SetupPyExpressionValue::isAlwaysPresent) ->
                   items.get(Integer.parseInt(number));
-              case Text(String text) when key.is(new Symbol("0")) && !text.isEmpty() ->
-                  new Text(text.substring(0, 1));
-              default -> new Unknown(List.of(one));
+              case StringValue(String text) when key.isSameAs(new Symbol("0")) && !text.isEmpty() ->
+                  new StringValue(text.substring(0, 1));
+              default -> new UnknownValue(List.of(alternative));
             });
   }
 
-  void set(SetupPyExpressionValue owner, SetupPyExpressionValue key, SetupPyExpressionValue value) {
-    for (SetupPyExpressionValue one : owner.options()) {
-      if (one instanceof Mapping mapping && key instanceof Text(String text)) {
+  void assignSubscript(
+      SetupPyExpressionValue receiver, SetupPyExpressionValue key, SetupPyExpressionValue value) {
+    for (SetupPyExpressionValue alternative : receiver.alternatives()) {
+      if (alternative instanceof DictValue mapping && key instanceof StringValue(String text)) {
         mapping
             .entries()
             .put(
                 text,
-                isCertain(owner, mapping.branch())
+                isUnconditionalMutation(receiver, mapping.creationBranch())
                     ? value
                     : SetupPyExpressionValue.either(mapping.get(text), value));
-      } else if (one instanceof Mapping mapping) {
-        mapping.rest().add(new Unknown(List.of(key, value)));
+      } else if (alternative instanceof DictValue mapping) {
+        mapping.unknownEntrySources().add(new UnknownValue(List.of(key, value)));
       } else {
-        spoil(one, value);
+        markContentsUnknown(alternative, value);
       }
     }
   }
 
-  private boolean isCertain(SetupPyExpressionValue owner, Object branch) {
-    return owner.options().size() == 1 && script.branch.equals(branch);
+  private boolean isUnconditionalMutation(SetupPyExpressionValue receiver, Object creationBranch) {
+    return receiver.alternatives().size() == 1 && evaluator.currentBranch.equals(creationBranch);
   }
 
-  void update(SetupPyExpressionValue owner, SetupPyExpressionValue more) {
-    List<SetupPyExpressionValue> options =
-        more.options().stream().filter(SetupPyExpressionValue::isPresent).toList();
-    for (SetupPyExpressionValue option : options) {
-      if (option instanceof Mapping mapping) {
-        script.spend(mapping.entries().size() + mapping.rest().size());
+  void updateDict(SetupPyExpressionValue receiver, SetupPyExpressionValue newEntries) {
+    List<SetupPyExpressionValue> alternatives =
+        newEntries.alternatives().stream().filter(SetupPyExpressionValue::isAlwaysPresent).toList();
+    for (SetupPyExpressionValue alternative : alternatives) {
+      if (alternative instanceof DictValue mapping) {
+        evaluator.consumeSteps(mapping.entries().size() + mapping.unknownEntrySources().size());
         new LinkedHashMap<>(mapping.entries())
             .forEach((key, value) -> {
-              SetupPyExpressionValue old =
-                  owner instanceof Mapping own ? own.get(key) : SetupPyConstantValues.ABSENT;
-              set(
-                  owner,
-                  new Text(key),
-                  options.size() == 1 && value.isPresent()
+              SetupPyExpressionValue previousValue =
+                  receiver instanceof DictValue receiverDict
+                      ? receiverDict.get(key)
+                      : SetupPyConstantValues.ABSENT;
+              assignSubscript(
+                  receiver,
+                  new StringValue(key),
+                  alternatives.size() == 1 && value.isAlwaysPresent()
                       ? value
-                      : SetupPyExpressionValue.either(old, each(value, one -> one)));
+                      : SetupPyExpressionValue.either(
+                          previousValue, mapAlternatives(value, presentValue -> presentValue)));
             });
-        List.copyOf(mapping.rest())
-            .forEach(rest -> set(owner, SetupPyConstantValues.UNKNOWN, rest));
+        List.copyOf(mapping.unknownEntrySources())
+            .forEach(unknownSource ->
+                assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, unknownSource));
       } else {
-        set(owner, SetupPyConstantValues.UNKNOWN, option);
+        assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, alternative);
       }
     }
   }
 
   /// Code that nothing here can follow may change a container in any way.
-  private void spoil(SetupPyExpressionValue value, SetupPyExpressionValue by) {
-    if (value instanceof Items(List<SetupPyExpressionValue> items, _)) {
-      script.spend(items.size() / 4);
-      items.replaceAll(SetupPyExpressionValue::maybe);
-      items.add(new Unknown(List.of(by)).maybe());
+  private void markContentsUnknown(SetupPyExpressionValue value, SetupPyExpressionValue cause) {
+    if (value instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
+      evaluator.consumeSteps(items.size() / 4);
+      items.replaceAll(SetupPyExpressionValue::orAbsent);
+      items.add(new UnknownValue(List.of(cause)).orAbsent());
     } else if (value
         instanceof
-        Mapping(
+        DictValue(
             Map<String, SetupPyExpressionValue> entries,
-            List<SetupPyExpressionValue> rest,
+            List<SetupPyExpressionValue> unknownEntrySources,
             _)) {
-      script.spend(entries.size() / 4);
-      rest.add(by);
+      evaluator.consumeSteps(entries.size() / 4);
+      unknownEntrySources.add(cause);
     }
   }
 
-  SetupPyExpressionValue unknown(
-      SetupPyExpressionValue function, List<SetupPyExpressionValue> arguments, Mapping keywords) {
-    arguments.forEach(argument -> spoil(argument, SetupPyConstantValues.UNKNOWN));
-    return new Unknown(
-        List.of(function, SetupPyExpressionValue.list(arguments.stream()), keywords));
+  SetupPyExpressionValue evaluateUnknownCall(
+      SetupPyExpressionValue function,
+      List<SetupPyExpressionValue> arguments,
+      DictValue keywordArguments) {
+    arguments.forEach(argument -> markContentsUnknown(argument, SetupPyConstantValues.UNKNOWN));
+    return new UnknownValue(
+        List.of(function, SetupPyExpressionValue.ofList(arguments.stream()), keywordArguments));
   }
 
-  SetupPyExpressionValue operator(String sign, List<SetupPyExpressionValue> operands) {
+  SetupPyExpressionValue evaluateOperator(String operator, List<SetupPyExpressionValue> operands) {
     SetupPyExpressionValue left = operands.getFirst();
     SetupPyExpressionValue right = operands.getLast();
-    if (sign.equals("not")) {
-      return left.truth()
-          .map(truth -> SetupPyExpressionValue.of(!truth))
+    if (operator.equals("not")) {
+      return left.truthiness()
+          .map(isTruthy -> SetupPyExpressionValue.ofBoolean(!isTruthy))
           .orElse(SetupPyConstantValues.UNKNOWN);
     }
-    if (sign.equals("and") || sign.equals("or")) {
-      return left.truth()
-          .map(truth -> truth == sign.equals("and") ? right : left)
+    if (operator.equals("and") || operator.equals("or")) {
+      return left.truthiness()
+          .map(isTruthy -> isTruthy == operator.equals("and") ? right : left)
           .orElseGet(() -> SetupPyExpressionValue.either(left, right));
     }
-    if (sign.equals("+")
+    if (operator.equals("+")
         && operands.stream()
-            .flatMap(one -> one.options().stream())
-            .anyMatch(Items.class::isInstance)) {
-      return list(operands.stream().flatMap(one -> items(one).stream()).toList());
+            .flatMap(operand -> operand.alternatives().stream())
+            .anyMatch(ListValue.class::isInstance)) {
+      return createList(operands.stream().flatMap(operand -> iterate(operand).stream()).toList());
     }
-    script.spend((long) left.options().size() * right.options().size());
-    return each(
+    evaluator.consumeSteps((long) left.alternatives().size() * right.alternatives().size());
+    return mapAlternatives(
         left,
-        one ->
-            each(
+        leftValue ->
+            mapAlternatives(
                 right,
-                other -> {
-                  Optional<SetupPyExpressionValue> known =
-                      one.asText()
-                          .flatMap(a ->
-                              sign.equals("%")
-                                  ? format(
-                                      a, other instanceof Items ? items(other) : List.of(other))
-                                  : other
+                rightValue -> {
+                  Optional<SetupPyExpressionValue> result =
+                      leftValue
+                          .asText()
+                          .flatMap(leftText ->
+                              operator.equals("%")
+                                  ? formatString(
+                                      leftText,
+                                      rightValue instanceof ListValue
+                                          ? iterate(rightValue)
+                                          : List.of(rightValue))
+                                  : rightValue
                                       .asText()
-                                      .map(b ->
-                                          switch (sign) {
-                                            case "+" -> string(a + b);
+                                      .map(rightText ->
+                                          switch (operator) {
+                                            case "+" -> createString(leftText + rightText);
                                             case "/" ->
-                                                new Place(
-                                                    string(a + "/" + b).asText().orElseThrow());
+                                                new PathValue(
+                                                    createString(leftText + "/" + rightText)
+                                                        .asText()
+                                                        .orElseThrow());
                                             case "==", "!=" ->
-                                                SetupPyExpressionValue.of(
-                                                    a.equals(b) == sign.equals("=="));
+                                                SetupPyExpressionValue.ofBoolean(
+                                                    leftText.equals(rightText)
+                                                        == operator.equals("=="));
                                             case "in", "not in" ->
-                                                SetupPyExpressionValue.of(
-                                                    b.contains(a) == sign.equals("in"));
+                                                SetupPyExpressionValue.ofBoolean(
+                                                    rightText.contains(leftText)
+                                                        == operator.equals("in"));
                                             default -> SetupPyConstantValues.UNKNOWN;
                                           }));
-                  return known.orElseGet(() -> new Unknown(operands));
+                  return result.orElseGet(() -> new UnknownValue(operands));
                 }));
   }
 
-  private Optional<SetupPyExpressionValue> format(
+  private Optional<SetupPyExpressionValue> formatString(
       String template, List<SetupPyExpressionValue> values) {
-    String[] parts = PLACEHOLDER.split(template, -1);
+    String[] parts = FORMAT_PLACEHOLDER_PATTERN.split(template, -1);
     if (parts.length != values.size() + 1
         || String.join("", parts).matches("(?s).*[%{].*")
         || values.stream().anyMatch(value -> value.asText().isEmpty())) {
       return Optional.empty();
     }
-    values.forEach(this::text);
+    values.forEach(this::toStringValue);
     return Optional.of(
-        string(
+        createString(
             IntStream.range(0, values.size())
                     .mapToObj(i -> parts[i] + values.get(i).asText().orElseThrow())
                     .collect(Collectors.joining())
                 + parts[values.size()]));
   }
 
-  SetupPyExpressionValue method(
-      SetupPyExpressionValue owner,
+  SetupPyExpressionValue callMethod(
+      SetupPyExpressionValue receiver,
       String name,
       List<SetupPyExpressionValue> arguments,
-      Mapping keywords) {
-    SetupPyExpressionValue first =
+      DictValue keywordArguments) {
+    SetupPyExpressionValue firstArgument =
         arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
-    return each(
-        owner,
-        one -> {
-          Optional<SetupPyExpressionValue> known =
-              switch (one) {
-                case Text(String text) -> ofText(text, name, arguments);
-                case Place(String path) -> ofPlace(path, name, arguments);
-                case Items(List<SetupPyExpressionValue> items, Object branch)
+    return mapAlternatives(
+        receiver,
+        alternative -> {
+          Optional<SetupPyExpressionValue> result =
+              switch (alternative) {
+                case StringValue(String text) -> callStringMethod(text, name, arguments);
+                case PathValue(String path) -> callPathMethod(path, name, arguments);
+                case ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
                     when name.matches("append|add|insert|extend|update")
                         && !arguments.isEmpty() -> {
-                  List<SetupPyExpressionValue> more =
-                      name.matches("extend|update") ? items(first) : List.of(arguments.getLast());
-                  more.forEach(item -> items.add(isCertain(owner, branch) ? item : item.maybe()));
+                  List<SetupPyExpressionValue> newItems =
+                      name.matches("extend|update")
+                          ? iterate(firstArgument)
+                          : List.of(arguments.getLast());
+                  newItems.forEach(item ->
+                      items.add(
+                          isUnconditionalMutation(receiver, creationBranch)
+                              ? item
+                              : item.orAbsent()));
                   yield Optional.of(SetupPyConstantValues.NONE);
                 }
-                case Items(List<SetupPyExpressionValue> items, _)
+                case ListValue(List<SetupPyExpressionValue> items, _)
                     when name.matches("copy|sort|index|count") ->
-                    Optional.of(name.equals("copy") ? list(items) : SetupPyConstantValues.UNKNOWN);
-                case Mapping mapping -> ofMapping(owner, mapping, name, arguments, keywords);
+                    Optional.of(
+                        name.equals("copy") ? createList(items) : SetupPyConstantValues.UNKNOWN);
+                case DictValue mapping ->
+                    callDictMethod(receiver, mapping, name, arguments, keywordArguments);
                 default -> Optional.empty();
               };
-          if (known.isEmpty()) {
-            spoil(one, first);
+          if (result.isEmpty()) {
+            markContentsUnknown(alternative, firstArgument);
           }
-          return known.orElseGet(() ->
-              one instanceof Text
-                  ? new Unknown(List.of(one, first))
-                  : unknown(one, arguments, keywords));
+          return result.orElseGet(() ->
+              alternative instanceof StringValue
+                  ? new UnknownValue(List.of(alternative, firstArgument))
+                  : evaluateUnknownCall(alternative, arguments, keywordArguments));
         });
   }
 
-  private Optional<SetupPyExpressionValue> ofMapping(
-      SetupPyExpressionValue owner,
-      Mapping mapping,
+  private Optional<SetupPyExpressionValue> callDictMethod(
+      SetupPyExpressionValue receiver,
+      DictValue mapping,
       String name,
       List<SetupPyExpressionValue> arguments,
-      Mapping keywords) {
+      DictValue keywordArguments) {
     SetupPyExpressionValue key =
         arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
     SetupPyExpressionValue fallback =
         arguments.size() > 1 ? arguments.get(1) : SetupPyConstantValues.NONE;
     switch (name) {
       case "update" ->
-          Stream.concat(arguments.stream(), Stream.of(keywords))
-              .forEach(more -> update(owner, more));
+          Stream.concat(arguments.stream(), Stream.of(keywordArguments))
+              .forEach(newEntries -> updateDict(receiver, newEntries));
       case "get", "pop", "setdefault" -> {
-        SetupPyExpressionValue found =
-            key.asText().map(mapping::get).orElseGet(() -> new Unknown(List.of(mapping)));
+        SetupPyExpressionValue storedValue =
+            key.asText().map(mapping::get).orElseGet(() -> new UnknownValue(List.of(mapping)));
         SetupPyExpressionValue value =
-            found.options().stream()
-                .map(one -> one.isPresent() ? one : fallback)
+            storedValue.alternatives().stream()
+                .map(alternative -> alternative.isAlwaysPresent() ? alternative : fallback)
                 .reduce(SetupPyExpressionValue::either)
                 .orElseThrow();
         if (!name.equals("get")) {
-          set(owner, key, name.equals("pop") ? SetupPyConstantValues.ABSENT : value);
+          assignSubscript(receiver, key, name.equals("pop") ? SetupPyConstantValues.ABSENT : value);
         }
         return Optional.of(value);
       }
       case "keys", "values", "items" -> {
         return Optional.of(
-            list(
-                pairs(
+            createList(
+                mapDictEntries(
                     mapping,
                     (text, value) ->
                         name.equals("keys")
-                            ? new Text(text)
+                            ? new StringValue(text)
                             : name.equals("values")
                                 ? value
-                                : list(List.of(new Text(text), each(value, one -> one))))));
+                                : createList(
+                                    List.of(
+                                        new StringValue(text),
+                                        mapAlternatives(value, alternative -> alternative))))));
       }
       case "copy" -> {
-        return Optional.of(function("dict", List.of(mapping), keywords));
+        return Optional.of(callFunction("dict", List.of(mapping), keywordArguments));
       }
       default -> {
         return Optional.empty();
@@ -359,76 +391,87 @@ record SetupPyBuiltinEvaluator(TrackingProjectFileReader folder, SetupPyStaticEv
     return Optional.of(SetupPyConstantValues.NONE);
   }
 
-  private Optional<SetupPyExpressionValue> ofText(
+  private Optional<SetupPyExpressionValue> callStringMethod(
       String text, String name, List<SetupPyExpressionValue> arguments) {
-    script.spend(text.length() / 100);
+    evaluator.consumeSteps(text.length() / 100);
     if (name.equals("format")) {
-      return format(text, arguments);
+      return formatString(text, arguments);
     }
-    List<String> given =
+    List<String> stringArguments =
         arguments.stream()
-            .flatMap(one -> (one instanceof Items ? items(one) : List.of(one)).stream())
-            .map(one -> one.asText().orElse("\0"))
+            .flatMap(argument ->
+                (argument instanceof ListValue ? iterate(argument) : List.of(argument)).stream())
+            .map(argument -> argument.asText().orElse("\0"))
             .toList();
-    if (given.contains("\0")) {
+    if (stringArguments.contains("\0")) {
       return Optional.empty();
     }
     return Optional.ofNullable(
-        switch (name + (name.matches("(starts|ends)with|join|..code") ? "" : "/" + given.size())) {
-          case "strip/0" -> string(text.strip());
-          case "rstrip/0" -> string(text.stripTrailing());
-          case "lower/0" -> string(text.toLowerCase(Locale.ROOT));
-          case "decode", "encode" -> string(text);
-          case "splitlines/0" -> texts(text.lines().toList());
+        switch (name
+            + (name.matches("(starts|ends)with|join|..code") ? "" : "/" + stringArguments.size())) {
+          case "strip/0" -> createString(text.strip());
+          case "rstrip/0" -> createString(text.stripTrailing());
+          case "lower/0" -> createString(text.toLowerCase(Locale.ROOT));
+          case "decode", "encode" -> createString(text);
+          case "splitlines/0" -> stringList(text.lines().toList());
           case "split/0" ->
-              texts(Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
-          case "split/1" -> texts(List.of(text.split(Pattern.quote(given.getFirst()), -1)));
+              stringList(Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
+          case "split/1" ->
+              stringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
           case "replace/2" -> {
-            script.spend((long) text.length() * given.getLast().length() / 1000);
-            yield string(text.replace(given.getFirst(), given.getLast()));
+            evaluator.consumeSteps(
+                (long) text.length() * stringArguments.getLast().length() / 1000);
+            yield createString(text.replace(stringArguments.getFirst(), stringArguments.getLast()));
           }
           case "join" -> {
-            script.spend(
-                given.stream().mapToLong(part -> part.length() + text.length()).sum() / 100);
-            yield string(String.join(text, given));
+            evaluator.consumeSteps(
+                stringArguments.stream().mapToLong(part -> part.length() + text.length()).sum()
+                    / 100);
+            yield createString(String.join(text, stringArguments));
           }
-          case "startswith" -> SetupPyExpressionValue.of(given.stream().anyMatch(text::startsWith));
-          case "endswith" -> SetupPyExpressionValue.of(given.stream().anyMatch(text::endsWith));
+          case "startswith" ->
+              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::startsWith));
+          case "endswith" ->
+              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::endsWith));
           default -> null;
         });
   }
 
-  private Optional<SetupPyExpressionValue> ofPlace(
+  private Optional<SetupPyExpressionValue> callPathMethod(
       String path, String name, List<SetupPyExpressionValue> arguments) {
     Optional<String> pattern =
         arguments.stream().findFirst().flatMap(SetupPyExpressionValue::asText);
     return switch (name) {
-      case "resolve", "absolute", "open" -> Optional.of(new Place(path));
-      case "as_posix" -> Optional.of(new Text(path));
+      case "resolve", "absolute", "open" -> Optional.of(new PathValue(path));
+      case "as_posix" -> Optional.of(new StringValue(path));
       case "joinpath" ->
-          join(Stream.concat(Stream.of(new Text(path)), arguments.stream()).toList())
-              .map(Place::new);
+          joinPathParts(
+                  Stream.concat(Stream.of(new StringValue(path)), arguments.stream()).toList())
+              .map(PathValue::new);
       case "read", "read_text", "readlines" -> {
-        String text = folder.text(path);
-        yield Optional.of(name.equals("readlines") ? list(items(new Place(path))) : string(text))
-            .filter(_ -> folder.has(path));
+        String text = projectFiles.readText(path);
+        yield Optional.of(
+                name.equals("readlines")
+                    ? createList(iterate(new PathValue(path)))
+                    : createString(text))
+            .filter(_ -> projectFiles.hasFile(path));
       }
       case "glob", "rglob" ->
           pattern.map(text ->
-              list(
-                  folder
+              createList(
+                  projectFiles
                       .glob(
                           ArchiveMemberPaths.join(path, name.equals("rglob") ? "**/" + text : text),
                           true)
                       .stream()
-                      .<SetupPyExpressionValue>map(Place::new)
+                      .<SetupPyExpressionValue>map(PathValue::new)
                       .toList()));
       default -> Optional.empty();
     };
   }
 
-  private Optional<String> join(List<SetupPyExpressionValue> parts) {
-    parts.forEach(this::text);
+  private Optional<String> joinPathParts(List<SetupPyExpressionValue> parts) {
+    parts.forEach(this::toStringValue);
     return parts.stream().allMatch(part -> part.asText().isPresent())
         ? Optional.of(
             parts.stream()
@@ -438,56 +481,58 @@ record SetupPyBuiltinEvaluator(TrackingProjectFileReader folder, SetupPyStaticEv
         : Optional.empty();
   }
 
-  SetupPyExpressionValue function(
-      String name, List<SetupPyExpressionValue> arguments, Mapping keywords) {
-    SetupPyExpressionValue first =
+  SetupPyExpressionValue callFunction(
+      String name, List<SetupPyExpressionValue> arguments, DictValue keywordArguments) {
+    SetupPyExpressionValue firstArgument =
         arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
-    SetupPyExpressionValue second =
+    SetupPyExpressionValue secondArgument =
         arguments.size() < 2 ? SetupPyConstantValues.ABSENT : arguments.get(1);
-    String last =
-        FINDERS.getOrDefault(
+    String simpleName =
+        PACKAGE_FINDER_ALIASES.getOrDefault(
             name.replaceFirst("^setuptools\\.(discovery\\.)?", ""),
             name.substring(name.lastIndexOf('.') + 1));
-    Optional<String> path = first.asText();
-    Optional<SetupPyExpressionValue> known =
-        switch (last) {
+    Optional<String> path = firstArgument.asText();
+    Optional<SetupPyExpressionValue> result =
+        switch (simpleName) {
           case "dict", "OrderedDict" -> {
-            SetupPyExpressionValue made =
-                new Mapping(new LinkedHashMap<>(), new ArrayList<>(), script.branch);
-            Stream.concat(arguments.stream(), Stream.of(keywords))
-                .forEach(more -> update(made, more));
-            yield Optional.of(made);
+            SetupPyExpressionValue newDict =
+                new DictValue(new LinkedHashMap<>(), new ArrayList<>(), evaluator.currentBranch);
+            Stream.concat(arguments.stream(), Stream.of(keywordArguments))
+                .forEach(newEntries -> updateDict(newDict, newEntries));
+            yield Optional.of(newDict);
           }
           case "list", "tuple", "set", "frozenset", "sorted" ->
-              Optional.of(list(arguments.isEmpty() ? List.of() : items(first)));
+              Optional.of(createList(arguments.isEmpty() ? List.of() : iterate(firstArgument)));
           case "str", "abspath", "realpath", "normpath", "convert_path", "fspath" ->
-              Optional.of(each(first, this::text));
-          case "dedent" -> path.map(text -> string(text.stripIndent()));
-          case "getcwd" -> Optional.of(new Text("."));
-          case "dirname" -> path.map(text -> new Text("./" + ArchiveMemberPaths.join(text, "..")));
-          case "join" -> join(arguments).map(Text::new);
-          case "Path" -> join(arguments).map(Place::new);
-          case "open" -> path.map(Place::new);
+              Optional.of(mapAlternatives(firstArgument, this::toStringValue));
+          case "dedent" -> path.map(text -> createString(text.stripIndent()));
+          case "getcwd" -> Optional.of(new StringValue("."));
+          case "dirname" ->
+              path.map(text -> new StringValue("./" + ArchiveMemberPaths.join(text, "..")));
+          case "join" -> joinPathParts(arguments).map(StringValue::new);
+          case "Path" -> joinPathParts(arguments).map(PathValue::new);
+          case "open" -> path.map(PathValue::new);
           case "glob", "iglob" ->
               path.map(text ->
-                  texts(
-                      folder.glob(
-                          keywords.get("recursive").is(SetupPyConstantValues.TRUE)
+                  stringList(
+                      projectFiles.glob(
+                          keywordArguments.get("recursive").isSameAs(SetupPyConstantValues.TRUE)
                               ? text
                               : text.replace("**", "*"),
                           false)));
           case "find_packages", "find_namespace_packages" ->
               findPackages(
-                  last.contains("namespace"),
-                  argument(keywords, "where", first),
-                  argument(keywords, "exclude", second),
-                  argument(
-                      keywords,
+                  simpleName.contains("namespace"),
+                  resolveArgument(keywordArguments, "where", firstArgument),
+                  resolveArgument(keywordArguments, "exclude", secondArgument),
+                  resolveArgument(
+                      keywordArguments,
                       "include",
                       arguments.size() > 2 ? arguments.get(2) : SetupPyConstantValues.ABSENT));
           case "cythonize", "mypycify" ->
               Optional.of(
-                  new SetupPyExpressionValue.Compiles(last, SetupPyConstantValues.ABSENT, first));
+                  new SetupPyExpressionValue.CompileTarget(
+                      simpleName, SetupPyConstantValues.ABSENT, firstArgument));
           case "print",
               "len",
               "isinstance",
@@ -499,43 +544,49 @@ record SetupPyBuiltinEvaluator(TrackingProjectFileReader folder, SetupPyStaticEv
               "enumerate",
               "zip",
               "chain" ->
-              Optional.of(new Unknown(arguments));
+              Optional.of(new UnknownValue(arguments));
           default ->
               Optional.<SetupPyExpressionValue>of(
-                      new SetupPyExpressionValue.Compiles(
-                          last,
-                          argument(keywords, "name", first),
-                          argument(keywords, "sources", second)))
-                  .filter(
-                      _ -> last.matches("(Pybind11|Rust)?Extension") && !name.startsWith("class."));
+                      new SetupPyExpressionValue.CompileTarget(
+                          simpleName,
+                          resolveArgument(keywordArguments, "name", firstArgument),
+                          resolveArgument(keywordArguments, "sources", secondArgument)))
+                  .filter(_ ->
+                      simpleName.matches("(Pybind11|Rust)?Extension")
+                          && !name.startsWith("class."));
         };
-    return known.orElseGet(() -> unknown(new Symbol(name), arguments, keywords));
+    return result.orElseGet(
+        () -> evaluateUnknownCall(new Symbol(name), arguments, keywordArguments));
   }
 
-  private static SetupPyExpressionValue argument(
-      Mapping keywords, String name, SetupPyExpressionValue positional) {
-    return keywords.entries().getOrDefault(name, positional);
+  private static SetupPyExpressionValue resolveArgument(
+      DictValue keywordArguments, String name, SetupPyExpressionValue positionalValue) {
+    return keywordArguments.entries().getOrDefault(name, positionalValue);
   }
 
   private Optional<SetupPyExpressionValue> findPackages(
-      boolean namespaces,
-      SetupPyExpressionValue where,
-      SetupPyExpressionValue exclude,
-      SetupPyExpressionValue include) {
+      boolean includeNamespaces,
+      SetupPyExpressionValue searchRoot,
+      SetupPyExpressionValue excludeArgument,
+      SetupPyExpressionValue includeArgument) {
     // Python takes a single string letter by letter.
-    Function<SetupPyExpressionValue, PartiallyKnownList<String>> patterns =
+    Function<SetupPyExpressionValue, PartiallyKnownList<String>> toPatterns =
         value ->
-            value instanceof Text(String text)
+            value instanceof StringValue(String text)
                 ? PartiallyKnownList.of(List.of(text.split("")))
-                : new SetupPyValueToListConverter(folder).strings(value);
-    PartiallyKnownList<String> excluded = patterns.apply(exclude);
-    PartiallyKnownList<String> included =
-        patterns.apply(include.isNothing() ? new Text("*") : include);
-    return (where.isNothing() ? Optional.of("") : where.asText())
-        .filter(_ -> excluded.isExact() && included.isExact())
+                : new SetupPyValueToListConverter(projectFiles).flattenToStrings(value);
+    PartiallyKnownList<String> excludePatterns = toPatterns.apply(excludeArgument);
+    PartiallyKnownList<String> includePatterns =
+        toPatterns.apply(includeArgument.isNoneOrAbsent() ? new StringValue("*") : includeArgument);
+    return (searchRoot.isNoneOrAbsent() ? Optional.of("") : searchRoot.asText())
+        .filter(_ -> excludePatterns.isFullyKnown() && includePatterns.isFullyKnown())
         .map(root ->
-            list(
-                SetuptoolsPackageDiscovery.found(
-                    folder, root, namespaces, included.certain(), excluded.certain())));
+            createList(
+                SetuptoolsPackageDiscovery.evaluateFindPackages(
+                    projectFiles,
+                    root,
+                    includeNamespaces,
+                    includePatterns.certainItems(),
+                    excludePatterns.certainItems())));
   }
 }

@@ -12,7 +12,7 @@ final class SetupPyConstantValues {
   /// An item, key or argument that is not there.
   static final SetupPyExpressionValue ABSENT = new SetupPyExpressionValue.Symbol("");
 
-  static final SetupPyExpressionValue UNKNOWN = new SetupPyExpressionValue.Unknown(List.of());
+  static final SetupPyExpressionValue UNKNOWN = new SetupPyExpressionValue.UnknownValue(List.of());
 
   private SetupPyConstantValues() {}
 }

@@ -13,10 +13,10 @@ import org.asaman.formats.python.PythonAstNode;
 /// What an expression of `setup.py` may be, as far as that is known without running it.
 sealed interface SetupPyExpressionValue {
 
-  record Text(String text) implements SetupPyExpressionValue {}
+  record StringValue(String text) implements SetupPyExpressionValue {}
 
   /// A path of `pathlib`, or an open file.
-  record Place(String path) implements SetupPyExpressionValue {}
+  record PathValue(String path) implements SetupPyExpressionValue {}
 
   /// A number, a constant, or the full name of something imported.
   record Symbol(String name) implements SetupPyExpressionValue {}
@@ -24,111 +24,118 @@ sealed interface SetupPyExpressionValue {
   /// What only running the script would show.
   ///
   /// @param inputs what it was computed from
-  record Unknown(List<SetupPyExpressionValue> inputs) implements SetupPyExpressionValue {}
+  record UnknownValue(List<SetupPyExpressionValue> inputs) implements SetupPyExpressionValue {}
 
-  record OneOf(List<SetupPyExpressionValue> options) implements SetupPyExpressionValue {}
+  record OneOf(List<SetupPyExpressionValue> alternatives) implements SetupPyExpressionValue {}
 
-  record Procedure(PythonAstNode definition) implements SetupPyExpressionValue {}
+  record FunctionValue(PythonAstNode definition) implements SetupPyExpressionValue {}
 
   /// An extension module, or the call of a compiler.
-  record Compiles(String kind, SetupPyExpressionValue name, SetupPyExpressionValue sources)
+  record CompileTarget(
+      String calleeName, SetupPyExpressionValue name, SetupPyExpressionValue sources)
       implements SetupPyExpressionValue {}
 
   /// A list, tuple or set.
   ///
-  /// @param branch of the script that made it; a change in any other may not happen
-  record Items(List<SetupPyExpressionValue> items, Object branch)
+  /// @param creationBranch of the script that made it; a change in any other may not happen
+  record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
       implements SetupPyExpressionValue {}
 
   /// A dictionary.
   ///
-  /// @param rest not empty if it may have more keys; holds what those come from
-  record Mapping(
-      Map<String, SetupPyExpressionValue> entries, List<SetupPyExpressionValue> rest, Object branch)
+  /// @param unknownEntrySources not empty if it may have more keys; holds what those come from
+  record DictValue(
+      Map<String, SetupPyExpressionValue> entries,
+      List<SetupPyExpressionValue> unknownEntrySources,
+      Object creationBranch)
       implements SetupPyExpressionValue {
     SetupPyExpressionValue get(String key) {
       return entries.getOrDefault(
           key,
-          rest.isEmpty()
+          unknownEntrySources.isEmpty()
               ? SetupPyConstantValues.ABSENT
-              : either(new Unknown(List.copyOf(rest)), SetupPyConstantValues.ABSENT));
+              : either(
+                  new UnknownValue(List.copyOf(unknownEntrySources)),
+                  SetupPyConstantValues.ABSENT));
     }
   }
 
-  static SetupPyExpressionValue of(boolean truth) {
-    return truth ? SetupPyConstantValues.TRUE : SetupPyConstantValues.FALSE;
+  static SetupPyExpressionValue ofBoolean(boolean value) {
+    return value ? SetupPyConstantValues.TRUE : SetupPyConstantValues.FALSE;
   }
 
-  static SetupPyExpressionValue list(Stream<? extends SetupPyExpressionValue> items) {
-    return new Items(
+  static SetupPyExpressionValue ofList(Stream<? extends SetupPyExpressionValue> items) {
+    return new ListValue(
         items.collect(Collectors.toCollection(ArrayList::new)), SetupPyConstantValues.ABSENT);
   }
 
-  static SetupPyExpressionValue texts(Collection<String> texts) {
-    return list(texts.stream().map(Text::new));
+  static SetupPyExpressionValue stringList(Collection<String> stringList) {
+    return ofList(stringList.stream().map(StringValue::new));
   }
 
-  static Mapping mapping(Map<String, SetupPyExpressionValue> entries) {
-    return new Mapping(
+  static DictValue ofDict(Map<String, SetupPyExpressionValue> entries) {
+    return new DictValue(
         new LinkedHashMap<>(entries), new ArrayList<>(), SetupPyConstantValues.ABSENT);
   }
 
-  static SetupPyExpressionValue either(SetupPyExpressionValue one, SetupPyExpressionValue other) {
-    List<SetupPyExpressionValue> options = new ArrayList<>(one.options());
-    other.options().stream()
-        .filter(next -> one.options().stream().noneMatch(next::is))
-        .forEach(options::add);
-    return options.size() == 1
-        ? one
-        : options.size() > 32
-            ? either(new Unknown(options), SetupPyConstantValues.ABSENT)
-            : new OneOf(options);
+  static SetupPyExpressionValue either(
+      SetupPyExpressionValue first, SetupPyExpressionValue second) {
+    List<SetupPyExpressionValue> alternatives = new ArrayList<>(first.alternatives());
+    second.alternatives().stream()
+        .filter(alternative -> first.alternatives().stream().noneMatch(alternative::isSameAs))
+        .forEach(alternatives::add);
+    return alternatives.size() == 1
+        ? first
+        : alternatives.size() > 32
+            ? either(new UnknownValue(alternatives), SetupPyConstantValues.ABSENT)
+            : new OneOf(alternatives);
   }
 
-  default List<SetupPyExpressionValue> options() {
+  default List<SetupPyExpressionValue> alternatives() {
     return List.of(this);
   }
 
   /// Containers are compared by identity: they may hold themselves.
   @SuppressWarnings("ReferenceEquality")
-  default boolean is(SetupPyExpressionValue other) {
+  default boolean isSameAs(SetupPyExpressionValue other) {
     return this == other
-        || ((this instanceof Text || this instanceof Symbol || this instanceof Place)
+        || ((this instanceof StringValue || this instanceof Symbol || this instanceof PathValue)
             && equals(other));
   }
 
-  default boolean isNothing() {
-    return is(SetupPyConstantValues.ABSENT) || is(SetupPyConstantValues.NONE);
+  default boolean isNoneOrAbsent() {
+    return isSameAs(SetupPyConstantValues.ABSENT) || isSameAs(SetupPyConstantValues.NONE);
   }
 
   /// The string or path that this certainly is.
   default Optional<String> asText() {
     return switch (this) {
-      case Text(String text) -> Optional.of(text);
-      case Place(String path) -> Optional.of(path);
+      case StringValue(String text) -> Optional.of(text);
+      case PathValue(String path) -> Optional.of(path);
       default -> Optional.empty();
     };
   }
 
   /// Empty if it is not known.
-  default Optional<Boolean> truth() {
+  default Optional<Boolean> truthiness() {
     return switch (this) {
-      case Text(String text) -> Optional.of(!text.isEmpty());
+      case StringValue(String text) -> Optional.of(!text.isEmpty());
       case Symbol(String name) when name.matches("None|True|False|\\d*") ->
           Optional.of(!name.matches("None|False|0?"));
-      case Items(List<SetupPyExpressionValue> items, _) when items.isEmpty() -> Optional.of(false);
-      case Items(List<SetupPyExpressionValue> items, _)
-          when items.stream().anyMatch(SetupPyExpressionValue::isPresent) ->
+      case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
+          Optional.of(false);
+      case ListValue(List<SetupPyExpressionValue> items, _)
+          when items.stream().anyMatch(SetupPyExpressionValue::isAlwaysPresent) ->
           Optional.of(true);
       default -> Optional.empty();
     };
   }
 
-  default boolean isPresent() {
-    return options().stream().noneMatch(SetupPyConstantValues.ABSENT::is);
+  default boolean isAlwaysPresent() {
+    return alternatives().stream().noneMatch(SetupPyConstantValues.ABSENT::isSameAs);
   }
 
-  default SetupPyExpressionValue maybe() {
+  default SetupPyExpressionValue orAbsent() {
     return either(this, SetupPyConstantValues.ABSENT);
   }
 }

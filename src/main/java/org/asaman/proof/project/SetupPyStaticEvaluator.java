@@ -18,95 +18,101 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
-import org.asaman.proof.project.SetupPyExpressionValue.Items;
-import org.asaman.proof.project.SetupPyExpressionValue.Mapping;
+import org.asaman.proof.project.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.project.SetupPyExpressionValue.ListValue;
+import org.asaman.proof.project.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.project.SetupPyExpressionValue.Symbol;
-import org.asaman.proof.project.SetupPyExpressionValue.Text;
-import org.asaman.proof.project.SetupPyExpressionValue.Unknown;
+import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 
 /// Works out the arguments that `setup.py` passes to `setup()`. Nothing runs: it follows literals
 /// through the script, takes both ways of every condition that it cannot decide, and calls the rest
 /// unknown.
 final class SetupPyStaticEvaluator {
-  private static final int MOST_STEPS = 300_000;
-  private static final int MOST_DEPTH = 150;
-  private static final Pattern FIELD = Pattern.compile("\\{(\\w+)}");
+  private static final int MAX_STEPS = 300_000;
+  private static final int MAX_NESTING_DEPTH = 150;
+  private static final Pattern F_STRING_FIELD_PATTERN = Pattern.compile("\\{(\\w+)}");
 
   private final SetupPyBuiltinEvaluator builtins;
   private final Map<String, SetupPyExpressionValue> globals =
-      new HashMap<>(Map.of("__name__", new Text("__main__"), "__file__", new Text("./setup.py")));
+      new HashMap<>(
+          Map.of(
+              "__name__", new StringValue("__main__"), "__file__", new StringValue("./setup.py")));
   private Map<String, SetupPyExpressionValue> scope = globals;
-  private final List<Mapping> calls = new ArrayList<>();
-  private final Set<PythonAstNode> running = Collections.newSetFromMap(new IdentityHashMap<>());
-  private SetupPyExpressionValue returned = SetupPyConstantValues.ABSENT;
+  private final List<DictValue> setupCalls = new ArrayList<>();
+  private final Set<PythonAstNode> activeFunctions =
+      Collections.newSetFromMap(new IdentityHashMap<>());
+  private SetupPyExpressionValue returnValue = SetupPyConstantValues.ABSENT;
 
   /// Stands for the conditions under which the current statement runs.
-  Object branch = SetupPyConstantValues.ABSENT;
+  Object currentBranch = SetupPyConstantValues.ABSENT;
 
-  private int steps;
+  private int stepCount;
   private int depth;
 
   /// How a statement ends.
-  private enum Flow {
+  private enum StatementOutcome {
     NEXT,
     CONTINUE,
     BREAK,
     RETURN
   }
 
-  private SetupPyStaticEvaluator(TrackingProjectFileReader folder) {
-    builtins = new SetupPyBuiltinEvaluator(folder, this);
+  private SetupPyStaticEvaluator(TrackingProjectFileReader projectFiles) {
+    builtins = new SetupPyBuiltinEvaluator(projectFiles, this);
   }
 
   /// The keyword arguments. If the script cannot be followed, every one is unknown.
-  static Mapping arguments(PythonAstNode script, TrackingProjectFileReader folder) {
-    SetupPyStaticEvaluator reader = new SetupPyStaticEvaluator(folder);
-    Mapping all = SetupPyExpressionValue.mapping(Map.of());
+  static DictValue evaluateSetupArguments(
+      PythonAstNode script, TrackingProjectFileReader projectFiles) {
+    SetupPyStaticEvaluator evaluator = new SetupPyStaticEvaluator(projectFiles);
+    DictValue mergedArguments = SetupPyExpressionValue.ofDict(Map.of());
     try {
-      reader.run(script);
+      evaluator.execute(script);
     } catch (IllegalArgumentException _) {
-      reader.calls.clear();
+      evaluator.setupCalls.clear();
     }
-    reader.calls.stream()
+    evaluator.setupCalls.stream()
         .flatMap(call -> call.entries().keySet().stream())
         .distinct()
         .forEach(key ->
-            all.entries()
+            mergedArguments
+                .entries()
                 .put(
                     key,
-                    reader.calls.stream()
+                    evaluator.setupCalls.stream()
                         .map(call -> call.get(key))
                         .reduce(SetupPyExpressionValue::either)
                         .orElseThrow()));
-    reader.calls.forEach(call -> all.rest().addAll(call.rest()));
-    if (reader.calls.isEmpty()) {
-      all.rest().add(SetupPyConstantValues.UNKNOWN);
+    evaluator.setupCalls.forEach(
+        call -> mergedArguments.unknownEntrySources().addAll(call.unknownEntrySources()));
+    if (evaluator.setupCalls.isEmpty()) {
+      mergedArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
     }
-    return all;
+    return mergedArguments;
   }
 
-  void spend(long count) {
-    steps += (int) Math.min(count, MOST_STEPS);
-    if (steps >= MOST_STEPS || depth > MOST_DEPTH || calls.size() > 20) {
+  void consumeSteps(long count) {
+    stepCount += (int) Math.min(count, MAX_STEPS);
+    if (stepCount >= MAX_STEPS || depth > MAX_NESTING_DEPTH || setupCalls.size() > 20) {
       throw new IllegalArgumentException("too much to follow");
     }
   }
 
-  private Flow run(PythonAstNode node) {
+  private StatementOutcome execute(PythonAstNode node) {
     depth++;
-    spend(1);
-    Flow flow = statement(node);
+    consumeSteps(1);
+    StatementOutcome outcome = executeStatement(node);
     depth--;
-    return flow;
+    return outcome;
   }
 
-  private Flow statement(PythonAstNode node) {
+  private StatementOutcome executeStatement(PythonAstNode node) {
     switch (node.kind()) {
       case BLOCK -> {
-        for (PythonAstNode part : node.children()) {
-          Flow flow = run(part);
-          if (flow != Flow.NEXT) {
-            return flow;
+        for (PythonAstNode childNode : node.children()) {
+          StatementOutcome outcome = execute(childNode);
+          if (outcome != StatementOutcome.NEXT) {
+            return outcome;
           }
         }
       }
@@ -117,86 +123,94 @@ final class SetupPyStaticEvaluator {
                   node.child(0)
                       .text()
                       .replaceFirst("^distutils\\.(core|extension)", "setuptools")));
-      case FUNCTION -> scope.put(node.text(), new SetupPyExpressionValue.Procedure(node));
+      case FUNCTION -> scope.put(node.text(), new SetupPyExpressionValue.FunctionValue(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
-        Optional<Boolean> truth = eval(node.child(0)).truth();
-        return truth.isPresent()
-            ? run(node.child(truth.get() ? 1 : 2))
-            : either(List.of(() -> run(node.child(1)), () -> run(node.child(2))));
+        Optional<Boolean> conditionValue = evaluate(node.child(0)).truthiness();
+        return conditionValue.isPresent()
+            ? execute(node.child(conditionValue.get() ? 1 : 2))
+            : executeAllBranches(
+                List.of(() -> execute(node.child(1)), () -> execute(node.child(2))));
       }
       case TRY -> {
-        List<Supplier<Flow>> ways = new ArrayList<>(List.of(() -> run(node.child(0))));
-        node.children().stream().skip(2).forEach(handler -> ways.add(() -> run(handler)));
-        Flow flow = ways.size() == 1 ? run(node.child(0)) : either(ways);
-        run(node.child(1));
-        return flow;
+        List<Supplier<StatementOutcome>> branches =
+            new ArrayList<>(List.of(() -> execute(node.child(0))));
+        node.children().stream().skip(2).forEach(handler -> branches.add(() -> execute(handler)));
+        StatementOutcome outcome =
+            branches.size() == 1 ? execute(node.child(0)) : executeAllBranches(branches);
+        execute(node.child(1));
+        return outcome;
       }
       case FOR -> {
-        return loop(node, () -> run(node.child(2)));
+        return executeLoop(node, () -> execute(node.child(2)));
       }
       case JUMP -> {
         if (node.text().equals("return")) {
-          SetupPyExpressionValue value = eval(node.child(0));
-          returned =
-              returned.is(SetupPyConstantValues.ABSENT)
+          SetupPyExpressionValue value = evaluate(node.child(0));
+          returnValue =
+              returnValue.isSameAs(SetupPyConstantValues.ABSENT)
                   ? value
-                  : SetupPyExpressionValue.either(returned, value);
+                  : SetupPyExpressionValue.either(returnValue, value);
         }
-        return Flow.valueOf(node.text().toUpperCase(Locale.ROOT));
+        return StatementOutcome.valueOf(node.text().toUpperCase(Locale.ROOT));
       }
-      default -> eval(node);
+      default -> evaluate(node);
     }
-    return Flow.NEXT;
+    return StatementOutcome.NEXT;
   }
 
   /// Follows each way from the same state, and joins what they assign.
-  private Flow either(List<Supplier<Flow>> ways) {
-    Object outer = branch;
-    Map<String, SetupPyExpressionValue> before = new HashMap<>(scope);
-    Map<String, SetupPyExpressionValue> after = new HashMap<>();
-    Set<Flow> flows = EnumSet.noneOf(Flow.class);
-    boolean certain = true;
-    for (Supplier<Flow> way : ways) {
-      spend(before.size() / 20);
+  private StatementOutcome executeAllBranches(List<Supplier<StatementOutcome>> branches) {
+    Object outerBranch = currentBranch;
+    Map<String, SetupPyExpressionValue> initialScope = new HashMap<>(scope);
+    Map<String, SetupPyExpressionValue> mergedScope = new HashMap<>();
+    Set<StatementOutcome> outcomes = EnumSet.noneOf(StatementOutcome.class);
+    boolean hasNoConditionalJump = true;
+    for (Supplier<StatementOutcome> branchBody : branches) {
+      consumeSteps(initialScope.size() / 20);
       scope.clear();
-      scope.putAll(before);
-      Object own = new Object();
-      branch = own;
-      flows.add(way.get());
-      certain &= branch.equals(own);
-      scope.forEach((name, value) -> after.merge(name, value, SetupPyExpressionValue::either));
+      scope.putAll(initialScope);
+      Object branchId = new Object();
+      currentBranch = branchId;
+      outcomes.add(branchBody.get());
+      hasNoConditionalJump &= currentBranch.equals(branchId);
+      scope.forEach(
+          (name, value) -> mergedScope.merge(name, value, SetupPyExpressionValue::either));
     }
-    scope.putAll(after);
+    scope.putAll(mergedScope);
     // After a jump that may happen, the rest may not.
-    branch = certain && flows.size() == 1 ? outer : new Object();
-    return flows.iterator().next();
+    currentBranch = hasNoConditionalJump && outcomes.size() == 1 ? outerBranch : new Object();
+    return outcomes.iterator().next();
   }
 
-  private Flow loop(PythonAstNode node, Supplier<Flow> body) {
-    Object outer = branch;
-    boolean mayLeave =
+  private StatementOutcome executeLoop(PythonAstNode node, Supplier<StatementOutcome> body) {
+    Object outerBranch = currentBranch;
+    boolean mayExitEarly =
         node.walk().stream()
-            .anyMatch(part -> part.kind() == Kind.JUMP && !part.text().equals("continue"));
-    spend(node.walk().size() / 20);
-    for (SetupPyExpressionValue item : builtins.items(eval(node.child(1)))) {
-      Supplier<Flow> round =
+            .anyMatch(
+                childNode -> childNode.kind() == Kind.JUMP && !childNode.text().equals("continue"));
+    consumeSteps(node.walk().size() / 20);
+    for (SetupPyExpressionValue item : builtins.iterate(evaluate(node.child(1)))) {
+      Supplier<StatementOutcome> iteration =
           () -> {
             assign(
                 node.child(0),
-                item.options().stream()
-                    .filter(SetupPyExpressionValue::isPresent)
+                item.alternatives().stream()
+                    .filter(SetupPyExpressionValue::isAlwaysPresent)
                     .reduce(SetupPyExpressionValue::either)
                     .orElse(SetupPyConstantValues.UNKNOWN));
             return body.get();
           };
-      Flow flow = item.isPresent() ? round.get() : either(List.of(round, () -> Flow.NEXT));
-      if (flow == Flow.RETURN || flow == Flow.BREAK) {
-        return flow == Flow.RETURN ? flow : Flow.NEXT;
+      StatementOutcome outcome =
+          item.isAlwaysPresent()
+              ? iteration.get()
+              : executeAllBranches(List.of(iteration, () -> StatementOutcome.NEXT));
+      if (outcome == StatementOutcome.RETURN || outcome == StatementOutcome.BREAK) {
+        return outcome == StatementOutcome.RETURN ? outcome : StatementOutcome.NEXT;
       }
-      branch = mayLeave ? branch : outer;
+      currentBranch = mayExitEarly ? currentBranch : outerBranch;
     }
-    return Flow.NEXT;
+    return StatementOutcome.NEXT;
   }
 
   private void assign(PythonAstNode target, SetupPyExpressionValue value) {
@@ -204,234 +218,256 @@ final class SetupPyStaticEvaluator {
       case NAME -> scope.put(target.text(), value);
       case BLOCK -> assign(target.child(0), value);
       case LIST -> {
-        List<SetupPyExpressionValue> items = builtins.items(value);
-        boolean fits =
+        List<SetupPyExpressionValue> items = builtins.iterate(value);
+        boolean canUnpack =
             items.size() == target.children().size()
-                && items.stream().allMatch(SetupPyExpressionValue::isPresent);
+                && items.stream().allMatch(SetupPyExpressionValue::isAlwaysPresent);
         for (int i = 0; i < target.children().size(); i++) {
-          assign(target.child(i), fits ? items.get(i) : new Unknown(List.of(value)));
+          assign(target.child(i), canUnpack ? items.get(i) : new UnknownValue(List.of(value)));
         }
       }
-      case SUBSCRIPT -> builtins.set(eval(target.child(0)), eval(target.child(1)), value);
+      case SUBSCRIPT ->
+          builtins.assignSubscript(evaluate(target.child(0)), evaluate(target.child(1)), value);
       default -> {}
     }
   }
 
-  private SetupPyExpressionValue eval(PythonAstNode node) {
+  private SetupPyExpressionValue evaluate(PythonAstNode node) {
     depth++;
-    spend(1);
-    SetupPyExpressionValue value = expression(node);
+    consumeSteps(1);
+    SetupPyExpressionValue value = evaluateExpression(node);
     depth--;
     return value;
   }
 
-  private SetupPyExpressionValue expression(PythonAstNode node) {
+  private SetupPyExpressionValue evaluateExpression(PythonAstNode node) {
     return switch (node.kind()) {
-      case STRING -> new Text(node.text());
+      case STRING -> new StringValue(node.text());
       case NUMBER -> new Symbol(node.text());
-      case NAME -> lookUp(node.text());
+      case NAME -> lookUpVariable(node.text());
       case F_STRING -> {
         String text =
-            FIELD
+            F_STRING_FIELD_PATTERN
                 .matcher(node.text())
                 .replaceAll(field ->
                     Matcher.quoteReplacement(
-                        builtins.text(lookUp(field.group(1))).asText().orElse("{")));
-        spend(text.length() / 100);
-        yield text.contains("{") ? SetupPyConstantValues.UNKNOWN : new Text(text);
+                        builtins
+                            .toStringValue(lookUpVariable(field.group(1)))
+                            .asText()
+                            .orElse("{")));
+        consumeSteps(text.length() / 100);
+        yield text.contains("{") ? SetupPyConstantValues.UNKNOWN : new StringValue(text);
       }
-      case LIST -> new Items(arguments(node.children()), branch);
-      case DICT -> keywords(node.children());
-      case ATTRIBUTE -> builtins.attribute(eval(node.child(0)), node.text());
-      case SUBSCRIPT -> builtins.index(eval(node.child(0)), eval(node.child(1)));
+      case LIST -> new ListValue(evaluatePositionalArguments(node.children()), currentBranch);
+      case DICT -> evaluateDictEntries(node.children());
+      case ATTRIBUTE -> builtins.evaluateAttribute(evaluate(node.child(0)), node.text());
+      case SUBSCRIPT ->
+          builtins.evaluateSubscript(evaluate(node.child(0)), evaluate(node.child(1)));
       case OPERATOR ->
-          builtins.operator(node.text(), node.children().stream().map(this::eval).toList());
+          builtins.evaluateOperator(
+              node.text(), node.children().stream().map(this::evaluate).toList());
       case CONDITIONAL ->
-          eval(node.child(1))
-              .truth()
-              .map(truth -> eval(node.child(truth ? 0 : 2)))
-              .orElseGet(
-                  () -> SetupPyExpressionValue.either(eval(node.child(0)), eval(node.child(2))));
-      case ASSIGN -> assignment(node);
+          evaluate(node.child(1))
+              .truthiness()
+              .map(conditionValue -> evaluate(node.child(conditionValue ? 0 : 2)))
+              .orElseGet(() ->
+                  SetupPyExpressionValue.either(evaluate(node.child(0)), evaluate(node.child(2))));
+      case ASSIGN -> evaluateAssignment(node);
       case COMPREHENSION -> {
-        SetupPyExpressionValue made =
+        SetupPyExpressionValue resultContainer =
             node.child(0).kind() == Kind.PAIR
-                ? keywords(List.of())
-                : new Items(new ArrayList<>(), branch);
-        Object outer = branch;
-        comprehend(node, 1, made);
-        branch = outer;
-        yield made;
+                ? evaluateDictEntries(List.of())
+                : new ListValue(new ArrayList<>(), currentBranch);
+        Object outerBranch = currentBranch;
+        evaluateComprehension(node, 1, resultContainer);
+        currentBranch = outerBranch;
+        yield resultContainer;
       }
-      case CALL -> call(node);
+      case CALL -> evaluateCall(node);
       default ->
-          new Unknown(
+          new UnknownValue(
               node.children().stream()
                   .filter(_ -> !node.text().equals("lambda"))
-                  .map(this::eval)
+                  .map(this::evaluate)
                   .toList());
     };
   }
 
-  private SetupPyExpressionValue lookUp(String name) {
+  private SetupPyExpressionValue lookUpVariable(String name) {
     return scope.getOrDefault(name, globals.getOrDefault(name, new Symbol(name)));
   }
 
-  private SetupPyExpressionValue assignment(PythonAstNode node) {
-    SetupPyExpressionValue value = eval(node.children().getLast());
+  private SetupPyExpressionValue evaluateAssignment(PythonAstNode node) {
+    SetupPyExpressionValue value = evaluate(node.children().getLast());
     if (node.text().isEmpty()) {
       node.children()
           .subList(0, node.children().size() - 1)
           .forEach(target -> assign(target, value));
       return value;
     }
-    SetupPyExpressionValue old = eval(node.child(0));
-    if (node.text().equals("+") && old.options().stream().anyMatch(Items.class::isInstance)) {
-      builtins.method(old, "extend", List.of(value), keywords(List.of()));
+    SetupPyExpressionValue previousValue = evaluate(node.child(0));
+    if (node.text().equals("+")
+        && previousValue.alternatives().stream().anyMatch(ListValue.class::isInstance)) {
+      builtins.callMethod(previousValue, "extend", List.of(value), evaluateDictEntries(List.of()));
     } else {
-      assign(node.child(0), builtins.operator(node.text(), List.of(old, value)));
+      assign(node.child(0), builtins.evaluateOperator(node.text(), List.of(previousValue, value)));
     }
     return value;
   }
 
-  private Flow comprehend(PythonAstNode node, int clause, SetupPyExpressionValue made) {
+  private StatementOutcome evaluateComprehension(
+      PythonAstNode node, int clauseIndex, SetupPyExpressionValue resultContainer) {
     PythonAstNode element = node.child(0);
-    if (clause == node.children().size()) {
+    if (clauseIndex == node.children().size()) {
       if (element.kind() == Kind.PAIR) {
-        builtins.set(made, eval(element.child(0)), eval(element.child(1)));
+        builtins.assignSubscript(
+            resultContainer, evaluate(element.child(0)), evaluate(element.child(1)));
       } else {
-        builtins.method(made, "append", List.of(eval(element)), keywords(List.of()));
+        builtins.callMethod(
+            resultContainer, "append", List.of(evaluate(element)), evaluateDictEntries(List.of()));
       }
-      return Flow.NEXT;
+      return StatementOutcome.NEXT;
     }
     depth++;
-    Supplier<Flow> rest = () -> comprehend(node, clause + 1, made);
-    Flow flow =
-        node.child(clause).kind() == Kind.FOR
-            ? loop(node.child(clause), rest)
-            : eval(node.child(clause))
-                .truth()
-                .map(truth -> truth ? rest.get() : Flow.NEXT)
-                .orElseGet(() -> either(List.of(rest, () -> Flow.NEXT)));
+    Supplier<StatementOutcome> remainingClauses =
+        () -> evaluateComprehension(node, clauseIndex + 1, resultContainer);
+    StatementOutcome outcome =
+        node.child(clauseIndex).kind() == Kind.FOR
+            ? executeLoop(node.child(clauseIndex), remainingClauses)
+            : evaluate(node.child(clauseIndex))
+                .truthiness()
+                .map(conditionValue ->
+                    conditionValue ? remainingClauses.get() : StatementOutcome.NEXT)
+                .orElseGet(() ->
+                    executeAllBranches(List.of(remainingClauses, () -> StatementOutcome.NEXT)));
     depth--;
-    return flow;
+    return outcome;
   }
 
-  private List<SetupPyExpressionValue> arguments(List<PythonAstNode> parts) {
+  private List<SetupPyExpressionValue> evaluatePositionalArguments(
+      List<PythonAstNode> argumentNodes) {
     List<SetupPyExpressionValue> values = new ArrayList<>();
-    for (PythonAstNode part : parts) {
-      if (part.kind() != Kind.UNPACK && part.kind() != Kind.KEYWORD) {
-        values.add(eval(part));
-      } else if (part.text().equals("*")) {
-        values.addAll(builtins.items(eval(part.child(0))));
+    for (PythonAstNode childNode : argumentNodes) {
+      if (childNode.kind() != Kind.UNPACK && childNode.kind() != Kind.KEYWORD) {
+        values.add(evaluate(childNode));
+      } else if (childNode.text().equals("*")) {
+        values.addAll(builtins.iterate(evaluate(childNode.child(0))));
       }
     }
     return values;
   }
 
-  private Mapping keywords(List<PythonAstNode> parts) {
-    Mapping made = new Mapping(new LinkedHashMap<>(), new ArrayList<>(), branch);
-    for (PythonAstNode part : parts) {
-      if (part.kind() == Kind.KEYWORD) {
-        made.entries().put(part.text(), eval(part.child(0)));
-      } else if (part.kind() == Kind.PAIR) {
-        builtins.set(made, eval(part.child(0)), eval(part.child(1)));
-      } else if (part.kind() == Kind.UNPACK && part.text().equals("**")) {
-        builtins.update(made, eval(part.child(0)));
+  private DictValue evaluateDictEntries(List<PythonAstNode> argumentNodes) {
+    DictValue dict = new DictValue(new LinkedHashMap<>(), new ArrayList<>(), currentBranch);
+    for (PythonAstNode childNode : argumentNodes) {
+      if (childNode.kind() == Kind.KEYWORD) {
+        dict.entries().put(childNode.text(), evaluate(childNode.child(0)));
+      } else if (childNode.kind() == Kind.PAIR) {
+        builtins.assignSubscript(dict, evaluate(childNode.child(0)), evaluate(childNode.child(1)));
+      } else if (childNode.kind() == Kind.UNPACK && childNode.text().equals("**")) {
+        builtins.updateDict(dict, evaluate(childNode.child(0)));
       }
     }
-    return made;
+    return dict;
   }
 
-  private SetupPyExpressionValue call(PythonAstNode node) {
+  private SetupPyExpressionValue evaluateCall(PythonAstNode node) {
     PythonAstNode callee = node.child(0);
-    boolean method = callee.kind() == Kind.ATTRIBUTE;
-    SetupPyExpressionValue owner = eval(method ? callee.child(0) : callee);
-    List<PythonAstNode> parts = node.children().subList(1, node.children().size());
-    List<SetupPyExpressionValue> arguments = arguments(parts);
-    Mapping keywords = keywords(parts);
-    if (method && owner.options().stream().noneMatch(Symbol.class::isInstance)) {
-      return builtins.method(owner, callee.text(), arguments, keywords);
+    boolean isMethodCall = callee.kind() == Kind.ATTRIBUTE;
+    SetupPyExpressionValue receiver = evaluate(isMethodCall ? callee.child(0) : callee);
+    List<PythonAstNode> argumentNodes = node.children().subList(1, node.children().size());
+    List<SetupPyExpressionValue> arguments = evaluatePositionalArguments(argumentNodes);
+    DictValue keywordArguments = evaluateDictEntries(argumentNodes);
+    if (isMethodCall && receiver.alternatives().stream().noneMatch(Symbol.class::isInstance)) {
+      return builtins.callMethod(receiver, callee.text(), arguments, keywordArguments);
     }
-    return (method ? builtins.attribute(owner, callee.text()) : owner)
-        .options().stream()
+    return (isMethodCall ? builtins.evaluateAttribute(receiver, callee.text()) : receiver)
+        .alternatives().stream()
             .map(function ->
                 switch (function) {
-                  case SetupPyExpressionValue.Procedure(PythonAstNode definition)
-                      when !running.contains(definition) ->
-                      call(definition, arguments, keywords);
+                  case SetupPyExpressionValue.FunctionValue(PythonAstNode definition)
+                      when !activeFunctions.contains(definition) ->
+                      callUserFunction(definition, arguments, keywordArguments);
                   case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
                     // Another `setup` is a wrapper, which may pass on anything.
                     if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
-                      keywords.rest().add(SetupPyConstantValues.UNKNOWN);
+                      keywordArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
                     }
-                    calls.add(keywords);
+                    setupCalls.add(keywordArguments);
                     yield SetupPyConstantValues.UNKNOWN;
                   }
-                  case Symbol(String name) -> builtins.function(name, arguments, keywords);
-                  default -> builtins.unknown(function, arguments, keywords);
+                  case Symbol(String name) ->
+                      builtins.callFunction(name, arguments, keywordArguments);
+                  default -> builtins.evaluateUnknownCall(function, arguments, keywordArguments);
                 })
             .reduce(SetupPyExpressionValue::either)
             .orElseThrow();
   }
 
-  private SetupPyExpressionValue call(
-      PythonAstNode definition, List<SetupPyExpressionValue> arguments, Mapping keywords) {
-    Map<String, SetupPyExpressionValue> own = new HashMap<>(running.isEmpty() ? Map.of() : scope);
-    spend(own.size() / 20);
-    Deque<SetupPyExpressionValue> rest = new ArrayDeque<>(arguments);
+  private SetupPyExpressionValue callUserFunction(
+      PythonAstNode definition,
+      List<SetupPyExpressionValue> arguments,
+      DictValue keywordArguments) {
+    Map<String, SetupPyExpressionValue> localScope =
+        new HashMap<>(activeFunctions.isEmpty() ? Map.of() : scope);
+    consumeSteps(localScope.size() / 20);
+    Deque<SetupPyExpressionValue> remainingArguments = new ArrayDeque<>(arguments);
     for (PythonAstNode parameter : definition.child(0).children()) {
       PythonAstNode name =
           parameter.kind() == Kind.UNPACK || parameter.kind() == Kind.PAIR
               ? parameter.child(0)
               : parameter;
       if (parameter.kind() == Kind.UNPACK) {
-        own.put(
+        localScope.put(
             name.text(),
-            parameter.text().equals("*") ? SetupPyExpressionValue.list(rest.stream()) : keywords);
-        rest.clear();
-      } else if (!rest.isEmpty()) {
-        own.put(name.text(), rest.pop());
+            parameter.text().equals("*")
+                ? SetupPyExpressionValue.ofList(remainingArguments.stream())
+                : keywordArguments);
+        remainingArguments.clear();
+      } else if (!remainingArguments.isEmpty()) {
+        localScope.put(name.text(), remainingArguments.pop());
       } else {
-        own.put(
+        localScope.put(
             name.text(),
-            keywords.entries().containsKey(name.text())
-                ? keywords.get(name.text())
+            keywordArguments.entries().containsKey(name.text())
+                ? keywordArguments.get(name.text())
                 : parameter.kind() == Kind.KEYWORD
-                    ? eval(parameter.child(0))
+                    ? evaluate(parameter.child(0))
                     : SetupPyConstantValues.UNKNOWN);
       }
     }
     Map<String, SetupPyExpressionValue> outerScope = scope;
-    SetupPyExpressionValue outerResult = returned;
-    Object outerBranch = branch;
-    scope = own;
-    returned = SetupPyConstantValues.ABSENT;
-    running.add(definition);
-    Flow flow = run(definition.child(1));
-    running.remove(definition);
+    SetupPyExpressionValue outerReturnValue = returnValue;
+    Object outerBranch = currentBranch;
+    scope = localScope;
+    returnValue = SetupPyConstantValues.ABSENT;
+    activeFunctions.add(definition);
+    StatementOutcome outcome = execute(definition.child(1));
+    activeFunctions.remove(definition);
     List<PythonAstNode> body = definition.walk();
-    spend(body.size() / 20);
+    consumeSteps(body.size() / 20);
     SetupPyExpressionValue result =
-        flow == Flow.RETURN
-            ? returned
-            : returned.is(SetupPyConstantValues.ABSENT)
+        outcome == StatementOutcome.RETURN
+            ? returnValue
+            : returnValue.isSameAs(SetupPyConstantValues.ABSENT)
                 ? SetupPyConstantValues.NONE
-                : SetupPyExpressionValue.either(returned, SetupPyConstantValues.NONE);
+                : SetupPyExpressionValue.either(returnValue, SetupPyConstantValues.NONE);
     scope = outerScope;
-    returned = outerResult;
-    branch = outerBranch;
+    returnValue = outerReturnValue;
+    currentBranch = outerBranch;
     body.stream()
-        .filter(part -> part.kind() == Kind.OTHER && part.text().equals("global"))
-        .flatMap(part -> part.walk().stream())
-        .filter(name -> own.containsKey(name.text()))
+        .filter(childNode -> childNode.kind() == Kind.OTHER && childNode.text().equals("global"))
+        .flatMap(childNode -> childNode.walk().stream())
+        .filter(name -> localScope.containsKey(name.text()))
         .forEach(name ->
             globals.merge(
                 name.text(),
-                own.getOrDefault(name.text(), SetupPyConstantValues.UNKNOWN),
+                localScope.getOrDefault(name.text(), SetupPyConstantValues.UNKNOWN),
                 SetupPyExpressionValue::either));
-    return body.stream().anyMatch(part -> part.kind() == Kind.OTHER && part.text().equals("yield"))
-        ? new Unknown(List.copyOf(own.values()))
+    return body.stream()
+            .anyMatch(
+                childNode -> childNode.kind() == Kind.OTHER && childNode.text().equals("yield"))
+        ? new UnknownValue(List.copyOf(localScope.values()))
         : result;
   }
 }

@@ -9,121 +9,127 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.asaman.proof.project.SetupPyExpressionValue.Items;
-import org.asaman.proof.project.SetupPyExpressionValue.Mapping;
+import org.asaman.proof.project.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.project.SetupPyExpressionValue.ListValue;
 import org.asaman.proof.project.SetupPyExpressionValue.OneOf;
-import org.asaman.proof.project.SetupPyExpressionValue.Unknown;
+import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 
 /// Turns what `setup()` gets into lists of what is certain and what is possible.
-record SetupPyValueToListConverter(TrackingProjectFileReader folder) {
-  private static final int MOST_DEPTH = 20;
+record SetupPyValueToListConverter(TrackingProjectFileReader projectFiles) {
+  private static final int MAX_NESTING_DEPTH = 20;
 
   /// The values in nested lists.
-  PartiallyKnownList<SetupPyExpressionValue> leaves(SetupPyExpressionValue value) {
-    return leaves(value, 0);
+  PartiallyKnownList<SetupPyExpressionValue> flatten(SetupPyExpressionValue value) {
+    return flatten(value, 0);
   }
 
-  private PartiallyKnownList<SetupPyExpressionValue> leaves(
+  private PartiallyKnownList<SetupPyExpressionValue> flatten(
       SetupPyExpressionValue value, int depth) {
-    folder.spend(500);
+    projectFiles.consumeSteps(500);
     return switch (value) {
-      case SetupPyExpressionValue _ when depth > MOST_DEPTH -> PartiallyKnownList.unknown();
-      case SetupPyExpressionValue _ when value.isNothing() -> PartiallyKnownList.of(List.of());
-      case Items(List<SetupPyExpressionValue> items, _) ->
-          PartiallyKnownList.all(items.stream().map(item -> leaves(item, depth + 1)));
-      case OneOf(List<SetupPyExpressionValue> options) ->
-          any(
-              options.stream().map(option -> leaves(option, depth + 1)).toList(),
-              SetupPyExpressionValue::is);
-      case Unknown _, SetupPyExpressionValue.Symbol _, SetupPyExpressionValue.Procedure _ ->
+      case SetupPyExpressionValue _ when depth > MAX_NESTING_DEPTH -> PartiallyKnownList.unknown();
+      case SetupPyExpressionValue _ when value.isNoneOrAbsent() -> PartiallyKnownList.of(List.of());
+      case ListValue(List<SetupPyExpressionValue> items, _) ->
+          PartiallyKnownList.concat(items.stream().map(item -> flatten(item, depth + 1)));
+      case OneOf(List<SetupPyExpressionValue> alternatives) ->
+          mergeAlternatives(
+              alternatives.stream().map(alternative -> flatten(alternative, depth + 1)).toList(),
+              SetupPyExpressionValue::isSameAs);
+      case UnknownValue _,
+          SetupPyExpressionValue.Symbol _,
+          SetupPyExpressionValue.FunctionValue _ ->
           PartiallyKnownList.unknown();
       default -> PartiallyKnownList.of(List.of(value));
     };
   }
 
   /// One of several lists: only what all have is certain.
-  <T> PartiallyKnownList<T> any(List<PartiallyKnownList<T>> options, BiPredicate<T, T> same) {
-    PartiallyKnownList<T> all = PartiallyKnownList.all(options.stream());
-    folder.spend((long) all.certain().size() * options.getFirst().certain().size());
+  <T> PartiallyKnownList<T> mergeAlternatives(
+      List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
+    PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
+    projectFiles.consumeSteps(
+        (long) union.certainItems().size() * alternatives.getFirst().certainItems().size());
     return new PartiallyKnownList<>(
-        options.getFirst().certain().stream()
+        alternatives.getFirst().certainItems().stream()
             .filter(item ->
-                options.stream()
-                    .allMatch(option ->
-                        option.certain().stream().anyMatch(other -> same.test(item, other))))
+                alternatives.stream()
+                    .allMatch(alternative ->
+                        alternative.certainItems().stream()
+                            .anyMatch(other -> areEqual.test(item, other))))
             .toList(),
-        all.possible(),
-        all.open());
+        union.possibleItems(),
+        union.mayHaveUnknownItems());
   }
 
-  PartiallyKnownList<String> strings(SetupPyExpressionValue value) {
-    PartiallyKnownList<SetupPyExpressionValue> leaves = leaves(value);
+  PartiallyKnownList<String> flattenToStrings(SetupPyExpressionValue value) {
+    PartiallyKnownList<SetupPyExpressionValue> leaves = flatten(value);
     PartiallyKnownList<String> strings = leaves.flatMap(leaf -> leaf.asText().stream());
-    return strings.possible().size() < leaves.possible().size()
+    return strings.possibleItems().size() < leaves.possibleItems().size()
         ? strings.plus(PartiallyKnownList.unknown())
         : strings;
   }
 
   /// Reads each entry of a dictionary. The key of what is not known is `*`.
-  <T> PartiallyKnownList<T> entries(
+  <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue value,
-      BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> reader) {
-    return any(
-        value.options().stream()
-            .map(option ->
-                switch (option) {
-                  case Mapping(
+      BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
+    return mergeAlternatives(
+        value.alternatives().stream()
+            .map(alternative ->
+                switch (alternative) {
+                  case DictValue(
                           Map<String, SetupPyExpressionValue> entries,
-                          List<SetupPyExpressionValue> rest,
+                          List<SetupPyExpressionValue> unknownEntrySources,
                           _) ->
-                      PartiallyKnownList.all(
+                      PartiallyKnownList.concat(
                               entries.entrySet().stream()
-                                  .map(entry -> reader.apply(entry.getKey(), entry.getValue())))
+                                  .map(
+                                      entry -> entryMapper.apply(entry.getKey(), entry.getValue())))
                           .plus(
-                              rest.isEmpty()
+                              unknownEntrySources.isEmpty()
                                   ? PartiallyKnownList.of(List.of())
-                                  : reader.apply("*", new Unknown(rest)));
-                  case Items(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
+                                  : entryMapper.apply("*", new UnknownValue(unknownEntrySources)));
+                  case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
                       PartiallyKnownList.<T>of(List.of());
                   default ->
-                      option.isNothing()
+                      alternative.isNoneOrAbsent()
                           ? PartiallyKnownList.<T>of(List.of())
-                          : reader.apply("*", new Unknown(List.of(option)));
+                          : entryMapper.apply("*", new UnknownValue(List.of(alternative)));
                 })
             .toList(),
         Object::equals);
   }
 
   /// The strings that the unknown parts of a value were computed from.
-  List<String> inputs(SetupPyExpressionValue value) {
-    return all(value).stream().flatMap(part -> part.asText().stream()).toList();
+  List<String> collectReachableStrings(SetupPyExpressionValue value) {
+    return collectReachableValues(value).stream().flatMap(part -> part.asText().stream()).toList();
   }
 
   /// A value, and all that it holds or comes from.
-  List<SetupPyExpressionValue> all(SetupPyExpressionValue value) {
-    Set<SetupPyExpressionValue> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    List<SetupPyExpressionValue> all = new ArrayList<>(List.of(value));
-    for (int i = 0; i < all.size(); i++) {
-      Stream<SetupPyExpressionValue> inner =
-          switch (all.get(i)) {
-            case Items(List<SetupPyExpressionValue> items, _) -> items.stream();
-            case OneOf(List<SetupPyExpressionValue> options) -> options.stream();
-            case Unknown(List<SetupPyExpressionValue> inputs) -> inputs.stream();
-            case Mapping(
+  List<SetupPyExpressionValue> collectReachableValues(SetupPyExpressionValue value) {
+    Set<SetupPyExpressionValue> visitedValues = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<SetupPyExpressionValue> reachableValues = new ArrayList<>(List.of(value));
+    for (int i = 0; i < reachableValues.size(); i++) {
+      Stream<SetupPyExpressionValue> children =
+          switch (reachableValues.get(i)) {
+            case ListValue(List<SetupPyExpressionValue> items, _) -> items.stream();
+            case OneOf(List<SetupPyExpressionValue> alternatives) -> alternatives.stream();
+            case UnknownValue(List<SetupPyExpressionValue> inputs) -> inputs.stream();
+            case DictValue(
                     Map<String, SetupPyExpressionValue> entries,
-                    List<SetupPyExpressionValue> rest,
+                    List<SetupPyExpressionValue> unknownEntrySources,
                     _) ->
-                Stream.concat(entries.values().stream(), rest.stream());
-            case SetupPyExpressionValue.Compiles(
+                Stream.concat(entries.values().stream(), unknownEntrySources.stream());
+            case SetupPyExpressionValue.CompileTarget(
                     _,
                     SetupPyExpressionValue name,
                     SetupPyExpressionValue sources) ->
                 Stream.of(name, sources);
             default -> Stream.empty();
           };
-      inner.filter(seen::add).forEach(all::add);
-      folder.spend(100);
+      children.filter(visitedValues::add).forEach(reachableValues::add);
+      projectFiles.consumeSteps(100);
     }
-    return all;
+    return reachableValues;
   }
 }

@@ -14,119 +14,132 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// setuptools reads `pyproject.toml`, `setup.cfg`, `setup.py` and `MANIFEST.in`. The plan is exact
 /// where the script only passes on literals.
 final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
-  static final String NAME = "setuptools";
+  static final String BACKEND_NAME = "setuptools";
 
   /// Commands that have no part in building a wheel.
-  private static final Pattern IDLE_COMMAND =
+  private static final Pattern NON_BUILD_COMMAND_PATTERN =
       Pattern.compile(
           "(?i).*(test|upload|publish|release|clean|lint|doc|sphinx|develop|sdist|verify|coverage).*");
 
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    build.code().add("setup.py");
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    context.buildScripts().addEntryScript("setup.py");
     MergedSetuptoolsOptions options =
-        new MergedSetuptoolsOptions(build.folder(), build.pyproject());
-    SetupPyValueToListConverter values = new SetupPyValueToListConverter(build.folder());
+        new MergedSetuptoolsOptions(context.projectFiles(), context.pyproject());
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
     PartiallyKnownList<String> commands =
-        values.entries(options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
-    boolean custom =
-        options.isOpen()
-            || options.names("distclass")
-            || !commands.possible().stream().allMatch(IDLE_COMMAND.asMatchPredicate());
-    if (custom) {
-      build.plan().open();
+        converter.flatMapEntries(
+            options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
+    boolean hasCustomBuildCode =
+        options.mayHaveUnknownArguments()
+            || options.hasOption("distclass")
+            || !commands.possibleItems().stream()
+                .allMatch(NON_BUILD_COMMAND_PATTERN.asMatchPredicate());
+    if (hasCustomBuildCode) {
+      context.predictedContents().markIncomplete();
     }
     // versioneer's commands write the version file, and nothing else.
-    boolean versioneer =
-        values.all(options.get("cmdclass")).stream()
-            .anyMatch(new SetupPyExpressionValue.Symbol("versioneer.get_cmdclass")::is);
-    List<String> own =
-        commands.possible().stream()
-            .filter(
-                name -> !IDLE_COMMAND.matcher(name).matches() && !(versioneer && name.equals("*")))
+    boolean usesVersioneer =
+        converter.collectReachableValues(options.get("cmdclass")).stream()
+            .anyMatch(new SetupPyExpressionValue.Symbol("versioneer.get_cmdclass")::isSameAs);
+    List<String> customBuildCommands =
+        commands.possibleItems().stream()
+            .filter(name ->
+                !NON_BUILD_COMMAND_PATTERN.matcher(name).matches()
+                    && !(usesVersioneer && name.equals("*")))
             .toList();
-    new SetuptoolsFileSelector(build, options, !own.stream().allMatch("build_ext"::equals))
-        .install();
-    new SetuptoolsExtensionModuleFinder(build, options)
-        .declare(
-            options.isOpen()
-                || options.names("distclass")
-                || own.stream()
+    new SetuptoolsFileSelector(
+            context, options, !customBuildCommands.stream().allMatch("build_ext"::equals))
+        .addSelectedFiles();
+    new SetuptoolsExtensionModuleFinder(context, options)
+        .recordCompileTargets(
+            options.mayHaveUnknownArguments()
+                || options.hasOption("distclass")
+                || customBuildCommands.stream()
                     .anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
-    versionFiles(build, options);
-    options.script.filter(_ -> custom).ifPresent(script -> startFiles(build, script));
+    addVersionFiles(context, options);
+    options
+        .setupPyAst
+        .filter(_ -> hasCustomBuildCode)
+        .ifPresent(script -> addPthFiles(context, script));
     Stream.concat(
-            build
+            context
                 .pyproject()
                 .tableAt("tool.setuptools.dynamic.version")
                 .optionalString("attr")
                 .stream(),
             options
-                .config
+                .setupCfg
                 .option("metadata", "version")
                 .filter(text -> text.startsWith("attr:"))
                 .map(text -> text.substring(5).strip())
                 .stream())
-        .forEach(build.code()::imports);
-    return DeclaredProjectMetadata.of(build.pyproject(), metadata(build.folder(), options));
+        .forEach(context.buildScripts()::addImportedModule);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), readMetadata(context.projectFiles(), options));
   }
 
-  private static void versionFiles(BuildSimulationContext build, MergedSetuptoolsOptions options) {
-    Set<String> files = build.plan().versionFiles;
+  private static void addVersionFiles(
+      BuildSimulationContext context, MergedSetuptoolsOptions options) {
+    Set<String> versionFiles = context.predictedContents().versionFiles;
     Stream.of("versionfile_source", "versionfile_build")
-        .flatMap(key -> options.config.option("versioneer", key).stream())
-        .map(ArchiveMemberPaths::normal)
-        .forEach(files::add);
-    new SetupPyValueToListConverter(build.folder())
-        .inputs(options.get("use_scm_version")).stream()
-            .map(ArchiveMemberPaths::normal)
-            .forEach(files::add);
-    if (options.get("use_scm_version") instanceof SetupPyExpressionValue.Mapping scm) {
+        .flatMap(key -> options.setupCfg.option("versioneer", key).stream())
+        .map(ArchiveMemberPaths::normalize)
+        .forEach(versionFiles::add);
+    new SetupPyValueToListConverter(context.projectFiles())
+        .collectReachableStrings(options.get("use_scm_version")).stream()
+            .map(ArchiveMemberPaths::normalize)
+            .forEach(versionFiles::add);
+    if (options.get("use_scm_version") instanceof SetupPyExpressionValue.DictValue scmOptions) {
       for (String key : List.of("write_to", "version_file")) {
-        build.plan().addVersionTemplate(scm.get(key).asText(), scm.get(key + "_template").asText());
+        context
+            .predictedContents()
+            .addVersionTemplate(
+                scmOptions.get(key).asText(), scmOptions.get(key + "_template").asText());
       }
     }
     // The script may write the file itself, or have setuptools-scm write it.
-    options.script.stream()
+    options.setupPyAst.stream()
         .flatMap(script -> script.walk().stream())
         .filter(node ->
             node.kind() == PythonAstNode.Kind.STRING
                 && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
-        .forEach(node -> files.add(ArchiveMemberPaths.normal(node.text())));
+        .forEach(node -> versionFiles.add(ArchiveMemberPaths.normalize(node.text())));
   }
 
   /// A command of the project's own may install a `.pth` file that it names, or spell one out.
-  private static void startFiles(BuildSimulationContext build, PythonAstNode script) {
-    for (PythonAstNode command :
+  private static void addPthFiles(BuildSimulationContext context, PythonAstNode script) {
+    for (PythonAstNode commandClass :
         script.walk().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
-      Map<String, String> constants = new HashMap<>();
-      for (PythonAstNode node : command.walk()) {
-        build.folder().spend(50);
-        if (node.kind() == PythonAstNode.Kind.STRING && FileExecutionRisk.isSiteFile(node.text())) {
+      Map<String, String> pthConstants = new HashMap<>();
+      for (PythonAstNode node : commandClass.walk()) {
+        context.projectFiles().consumeSteps(50);
+        if (node.kind() == PythonAstNode.Kind.STRING
+            && FileExecutionRisk.isPthOrStartFile(node.text())) {
           Stream.of(node.text(), "src/" + node.text())
-              .filter(build.folder()::has)
+              .filter(context.projectFiles()::hasFile)
               .forEach(path ->
-                  build
-                      .plan()
-                      .install(
-                          ArchiveMemberPaths.name(path),
-                          ArchiveMemberPaths.normal(path),
-                          PredictedWheelContents.Need.OPTIONAL));
+                  context
+                      .predictedContents()
+                      .addFile(
+                          ArchiveMemberPaths.fileName(path),
+                          ArchiveMemberPaths.normalize(path),
+                          PredictedWheelContents.ExpectedPresence.OPTIONAL));
         } else if (node.kind() == PythonAstNode.Kind.ASSIGN
             && node.child(0).text().startsWith("_pth_")) {
           node.walk().stream()
-              .filter(part -> part.kind() == PythonAstNode.Kind.STRING)
+              .filter(childNode -> childNode.kind() == PythonAstNode.Kind.STRING)
               .findFirst()
-              .ifPresent(text -> constants.put(node.child(0).text(), text.text()));
+              .ifPresent(stringNode -> pthConstants.put(node.child(0).text(), stringNode.text()));
         }
       }
-      if (constants.containsKey("_pth_name")) {
-        build
-            .plan()
-            .written
+      if (pthConstants.containsKey("_pth_name")) {
+        context
+            .predictedContents()
+            .generatedTextByPath
             .put(
-                constants.get("_pth_name") + ".pth",
-                constants
+                pthConstants.get("_pth_name") + ".pth",
+                pthConstants
                     .getOrDefault("_pth_contents", "")
                     .stripIndent()
                     .stripLeading()
@@ -135,80 +148,84 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     }
   }
 
-  static DeclaredProjectMetadata metadata(
-      TrackingProjectFileReader folder, MergedSetuptoolsOptions options) {
-    SetupPyValueToListConverter values = new SetupPyValueToListConverter(folder);
-    PartiallyKnownList<DeclaredRequirement> extras =
-        values.entries(
+  static DeclaredProjectMetadata readMetadata(
+      TrackingProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+    PartiallyKnownList<DeclaredRequirement> extraRequirements =
+        converter.flatMapEntries(
             options.get("extras_require"),
             (extra, lines) ->
-                requirements(folder, lines)
-                    .map(line ->
-                        extra.equals("*") ? line.when("extra != ''") : line.forExtra(extra)));
-    PartiallyKnownList<String> points =
-        values.any(
-            options.get("entry_points").options().stream()
+                readRequirements(projectFiles, lines)
+                    .map(requirement ->
+                        extra.equals("*")
+                            ? requirement.withMarker("extra != ''")
+                            : requirement.forExtra(extra)));
+    PartiallyKnownList<String> entryPoints =
+        converter.mergeAlternatives(
+            options.get("entry_points").alternatives().stream()
                 .map(value ->
-                    value instanceof SetupPyExpressionValue.Text(String text)
+                    value instanceof SetupPyExpressionValue.StringValue(String text)
                         ? PartiallyKnownList.of(EntryPoints.parseLeniently(text).toList())
-                        : values.entries(
+                        : converter.flatMapEntries(
                             value,
                             (group, lines) ->
-                                values
-                                    .strings(lines)
+                                converter
+                                    .flattenToStrings(lines)
                                     .flatMap(text ->
                                         EntryPoints.parseLeniently("[" + group + "]\n" + text))))
                 .toList(),
             String::equals);
     // pbr reads a section of its own.
-    List<String> ofPlugIn =
-        options.config.section("entry_points").entrySet().stream()
-            .filter(_ -> options.isOpen())
+    List<String> pbrEntryPoints =
+        options.setupCfg.section("entry_points").entrySet().stream()
+            .filter(_ -> options.mayHaveUnknownArguments())
             .flatMap(group ->
                 EntryPoints.parseLeniently("[" + group.getKey() + "]\n" + group.getValue()))
             .toList();
-    boolean tagged =
-        options.names("use_scm_version")
+    boolean hasDynamicVersion =
+        options.hasOption("use_scm_version")
             || options
-                .config
+                .setupCfg
                 .option("egg_info", "tag_build")
                 .filter(tag -> !tag.isEmpty())
                 .isPresent();
     return new DeclaredProjectMetadata(
         options.get("name").asText(),
-        options.get("version").asText().filter(_ -> !tagged),
-        options.get("python_requires").asText().flatMap(DeclaredRequirement::specifiers),
-        requirements(
-                folder,
-                options.names("pbr")
-                    ? SetupPyExpressionValue.list(
+        options.get("version").asText().filter(_ -> !hasDynamicVersion),
+        options.get("python_requires").asText().flatMap(DeclaredRequirement::tryParseSpecifiers),
+        readRequirements(
+                projectFiles,
+                options.hasOption("pbr")
+                    ? SetupPyExpressionValue.ofList(
                         Stream.of(
-                            options.get("install_requires").maybe(),
-                            new SetupPyExpressionValue.Unknown(
-                                List.of(new SetupPyExpressionValue.Text("requirements.txt")))))
+                            options.get("install_requires").orAbsent(),
+                            new SetupPyExpressionValue.UnknownValue(
+                                List.of(
+                                    new SetupPyExpressionValue.StringValue("requirements.txt")))))
                     : options.get("install_requires"))
-            .plus(extras.closed()),
-        points.plus(PartiallyKnownList.of(ofPlugIn).doubtful()),
-        extras.open());
+            .plus(extraRequirements.withoutUnknownItems()),
+        entryPoints.plus(PartiallyKnownList.of(pbrEntryPoints).asUncertain()),
+        extraRequirements.mayHaveUnknownItems());
   }
 
   /// Where code computes the list, the lines and files that it starts from are possible.
-  private static PartiallyKnownList<DeclaredRequirement> requirements(
-      TrackingProjectFileReader folder, SetupPyExpressionValue value) {
-    SetupPyValueToListConverter values = new SetupPyValueToListConverter(folder);
-    PartiallyKnownList<DeclaredRequirement> lines =
-        values.strings(value).flatMap(DeclaredRequirement::lines);
-    if (!lines.open() && lines.possible().stream().allMatch(DeclaredRequirement::isReadable)) {
-      return lines;
+  private static PartiallyKnownList<DeclaredRequirement> readRequirements(
+      TrackingProjectFileReader projectFiles, SetupPyExpressionValue value) {
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+    PartiallyKnownList<DeclaredRequirement> requirements =
+        converter.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
+    if (!requirements.mayHaveUnknownItems()
+        && requirements.possibleItems().stream().allMatch(DeclaredRequirement::isValid)) {
+      return requirements;
     }
-    return lines
+    return requirements
         .plus(PartiallyKnownList.unknown())
         .plus(
-            PartiallyKnownList.of(values.inputs(value))
-                .doubtful()
+            PartiallyKnownList.of(converter.collectReachableStrings(value))
+                .asUncertain()
                 .flatMap(text ->
-                    DeclaredRequirement.lines(
-                        text.matches(".*\\.(txt|in|pip)") ? folder.text(text) : text)))
-        .flatMap(line -> Stream.of(line).filter(DeclaredRequirement::isReadable));
+                    DeclaredRequirement.parseRequirementsFile(
+                        text.matches(".*\\.(txt|in|pip)") ? projectFiles.readText(text) : text)))
+        .flatMap(requirement -> Stream.of(requirement).filter(DeclaredRequirement::isValid));
   }
 }

@@ -9,73 +9,81 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// What a project of setuptools declares to compile.
 record SetuptoolsExtensionModuleFinder(
-    BuildSimulationContext build, MergedSetuptoolsOptions options) {
-  /// @param custom whether the project has build commands of its own
-  void declare(boolean custom) {
-    DeclaredCompileTargets compiled = build.plan().compiled;
-    SetupPyValueToListConverter values = new SetupPyValueToListConverter(build.folder());
-    build
+    BuildSimulationContext context, MergedSetuptoolsOptions options) {
+  /// @param hasCustomBuildCommands whether the project has build commands of its own
+  void recordCompileTargets(boolean hasCustomBuildCommands) {
+    DeclaredCompileTargets compileTargets = context.predictedContents().compileTargets;
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+    context
         .pyproject()
         .tableAt("tool.setuptools")
         .tables("ext-modules")
-        .forEach(module -> compiled.modules.add(module.string("name").replace('.', '/')));
-    TomlTableReader rust = build.pyproject().tableAt("tool.setuptools-rust");
-    compiled.unnamed =
-        rust.has("ext-modules")
-            || rust.has("bins")
+        .forEach(
+            module -> compileTargets.extensionModules.add(module.string("name").replace('.', '/')));
+    TomlTableReader rustSettings = context.pyproject().tableAt("tool.setuptools-rust");
+    compileTargets.hasDynamicTargets =
+        rustSettings.has("ext-modules")
+            || rustSettings.has("bins")
             || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
-                .anyMatch(options::names);
-    rust.tables("bins").stream()
-        .filter(program -> program.isString("target"))
-        .forEach(program -> compiled.programs.add(program.string("target")));
-    String outer = options.get("ext_package").asText().map(name -> name + ".").orElse("");
-    SetupPyExpressionValue modules = options.get("ext_modules");
-    compiled.unnamed |= options.names("ext_modules") && values.leaves(modules).open();
-    for (SetupPyExpressionValue value : values.all(modules)) {
+                .anyMatch(options::hasOption);
+    rustSettings.tables("bins").stream()
+        .filter(binTarget -> binTarget.isString("target"))
+        .forEach(binTarget -> compileTargets.executables.add(binTarget.string("target")));
+    String packagePrefix = options.get("ext_package").asText().map(name -> name + ".").orElse("");
+    SetupPyExpressionValue extModules = options.get("ext_modules");
+    compileTargets.hasDynamicTargets |=
+        options.hasOption("ext_modules") && converter.flatten(extModules).mayHaveUnknownItems();
+    for (SetupPyExpressionValue value : converter.collectReachableValues(extModules)) {
       if (value
           instanceof
-          SetupPyExpressionValue.Compiles(
-              String kind,
+          SetupPyExpressionValue.CompileTarget(
+              String calleeName,
               SetupPyExpressionValue name,
               SetupPyExpressionValue sources)) {
-        PartiallyKnownList<String> names = values.strings(name);
-        names.possible().forEach(text -> compiled.modules.add((outer + text).replace('.', '/')));
-        compiled.unnamed |=
-            names.open()
-                || name.isNothing()
-                || names.possible().stream().anyMatch(BoundedGlobMatcher::isPattern);
-        compiled.mypyc |= kind.equals("mypycify");
-        if (kind.equals("mypycify") && values.strings(sources).open()) {
-          CompiledPythonModuleFinder.all(build);
+        PartiallyKnownList<String> names = converter.flattenToStrings(name);
+        names
+            .possibleItems()
+            .forEach(moduleName ->
+                compileTargets.extensionModules.add(
+                    (packagePrefix + moduleName).replace('.', '/')));
+        compileTargets.hasDynamicTargets |=
+            names.mayHaveUnknownItems()
+                || name.isNoneOrAbsent()
+                || names.possibleItems().stream().anyMatch(BoundedGlobMatcher::containsWildcard);
+        compileTargets.usesMypyc |= calleeName.equals("mypycify");
+        if (calleeName.equals("mypycify")
+            && converter.flattenToStrings(sources).mayHaveUnknownItems()) {
+          CompiledPythonModuleFinder.markAllAsMypycCompiled(context);
         }
-        fromPython(values.inputs(sources));
-        values.inputs(sources).stream()
-            .map(ArchiveMemberPaths::normal)
-            .forEach(compiled.sources::add);
+        markCompiledPythonModules(converter.collectReachableStrings(sources));
+        converter.collectReachableStrings(sources).stream()
+            .map(ArchiveMemberPaths::normalize)
+            .forEach(compileTargets.sourceFiles::add);
       }
     }
-    if (custom) {
-      compiled.assumeFromSources(build.folder());
+    if (hasCustomBuildCommands) {
+      compileTargets.inferFromNativeSources(context.projectFiles());
     }
-    if (compiled.unnamed) {
-      CompiledPythonModuleFinder.byFiles(build);
+    if (compileTargets.hasDynamicTargets) {
+      CompiledPythonModuleFinder.markCythonModules(context);
     }
   }
 
-  private void fromPython(List<String> sources) {
+  private void markCompiledPythonModules(List<String> sources) {
     Set<String> paths =
         sources.stream()
             .filter(path -> path.endsWith(".py") || path.endsWith(".pyx"))
-            .flatMap(path -> build.folder().globFiles(path, false).stream())
+            .flatMap(path -> context.projectFiles().globFiles(path, false).stream())
             .collect(Collectors.toSet());
     if (!paths.isEmpty()) {
-      build.folder().spend(20L * build.plan().files().size());
-      build
-          .plan()
+      context.projectFiles().consumeSteps(20L * context.predictedContents().files().size());
+      context
+          .predictedContents()
           .files()
-          .forEach((installed, entry) -> {
-            if (paths.contains(entry.source())) {
-              ArchiveMemberPaths.module(installed).ifPresent(build.plan().compiled.fromPython::add);
+          .forEach((wheelPath, entry) -> {
+            if (paths.contains(entry.sourcePath())) {
+              ArchiveMemberPaths.toModulePath(wheelPath)
+                  .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add);
             }
           });
     }

@@ -14,371 +14,441 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.python.PythonAstNode;
-import org.asaman.proof.project.PredictedWheelContents.Need;
+import org.asaman.proof.project.PredictedWheelContents.ExpectedPresence;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 
 /// The modules, data files and scripts that setuptools installs.
 final class SetuptoolsFileSelector {
-  private final BuildSimulationContext build;
-  private final TrackingProjectFileReader folder;
-  private final PredictedWheelContents plan;
+  private final BuildSimulationContext context;
+  private final TrackingProjectFileReader projectFiles;
+  private final PredictedWheelContents predictedContents;
   private final MergedSetuptoolsOptions options;
-  private final SetupPyValueToListConverter values;
-  private final boolean ownCommands;
-  private final Map<String, String> folders;
+  private final SetupPyValueToListConverter converter;
+  private final boolean hasCustomCommands;
+  private final Map<String, String> packageDirs;
 
   /// The name of the package in each source folder.
-  private final Map<String, String> packages = new TreeMap<>();
+  private final Map<String, String> packageNameBySourceDir = new TreeMap<>();
 
-  private final Set<String> doubtful = new HashSet<>();
+  private final Set<String> optionalPackages = new HashSet<>();
 
   SetuptoolsFileSelector(
-      BuildSimulationContext build, MergedSetuptoolsOptions options, boolean ownCommands) {
-    this.ownCommands = ownCommands;
-    this.build = build;
+      BuildSimulationContext context, MergedSetuptoolsOptions options, boolean hasCustomCommands) {
+    this.hasCustomCommands = hasCustomCommands;
+    this.context = context;
     this.options = options;
-    folder = build.folder();
-    plan = build.plan();
-    values = new SetupPyValueToListConverter(folder);
-    folders = new HashMap<>(options.foundFolders);
+    projectFiles = context.projectFiles();
+    predictedContents = context.predictedContents();
+    converter = new SetupPyValueToListConverter(projectFiles);
+    packageDirs = new HashMap<>(options.discoveredPackageDirs);
   }
 
-  void install() {
-    PartiallyKnownList<Map.Entry<String, String>> places =
-        values.entries(
+  void addSelectedFiles() {
+    PartiallyKnownList<Map.Entry<String, String>> packageDirEntries =
+        converter.flatMapEntries(
             options.get("package_dir"),
-            (name, path) -> values.strings(path).map(text -> Map.entry(name, text)));
-    exact(places).possible().forEach(place -> folders.put(place.getKey(), place.getValue()));
-    PartiallyKnownList<String> names = values.strings(options.get("packages"));
-    if (names.open() || (!names.isExact() && options.script.isPresent())) {
-      plan.open();
+            (name, path) -> converter.flattenToStrings(path).map(text -> Map.entry(name, text)));
+    markIncompleteIfUncertain(packageDirEntries)
+        .possibleItems()
+        .forEach(entry -> packageDirs.put(entry.getKey(), entry.getValue()));
+    PartiallyKnownList<String> packageNames = converter.flattenToStrings(options.get("packages"));
+    if (packageNames.mayHaveUnknownItems()
+        || (!packageNames.isFullyKnown() && options.setupPyAst.isPresent())) {
+      predictedContents.markIncomplete();
     }
-    PartiallyKnownList<String> modules = exact(values.strings(options.get("py_modules")));
-    if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNothing())
-        && (!options.names("ext_modules") || build.pyproject().has("project"))) {
-      SetuptoolsPackageDiscovery.Found found =
-          SetuptoolsPackageDiscovery.automatic(folder, folders);
-      names = PartiallyKnownList.of(found.packages());
-      modules = PartiallyKnownList.of(found.modules());
+    PartiallyKnownList<String> modules =
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("py_modules")));
+    if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNoneOrAbsent())
+        && (!options.hasOption("ext_modules") || context.pyproject().has("project"))) {
+      SetuptoolsPackageDiscovery.DiscoveryResult discoveryResult =
+          SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, packageDirs);
+      packageNames = PartiallyKnownList.of(discoveryResult.packages());
+      modules = PartiallyKnownList.of(discoveryResult.modules());
     }
-    if (places.open()
-        && !folders.containsKey("")
-        && names.possible().stream().noneMatch(name -> folder.hasFolder(source(name)))) {
+    if (packageDirEntries.mayHaveUnknownItems()
+        && !packageDirs.containsKey("")
+        && packageNames.possibleItems().stream()
+            .noneMatch(name -> projectFiles.hasDirectory(resolvePackageDirectory(name)))) {
       Stream.of("src", "lib", "Lib", "python")
-          .filter(folder::hasFolder)
+          .filter(projectFiles::hasDirectory)
           .findFirst()
-          .ifPresent(root -> folders.put("", root));
+          .ifPresent(root -> packageDirs.put("", root));
     }
-    each(names, this::installPackage);
-    each(modules, this::installModule);
-    Set<String> declared = new HashSet<>(packageData());
-    if (names.open() || (modules.open() && plan.files().isEmpty())) {
-      installUsualLayout();
+    forEachPossibleItem(packageNames, this::addPackage);
+    forEachPossibleItem(modules, this::addModule);
+    Set<String> declaredFiles = new HashSet<>(addPackageData());
+    if (packageNames.mayHaveUnknownItems()
+        || (modules.mayHaveUnknownItems() && predictedContents.files().isEmpty())) {
+      addConventionalPackages();
     }
-    plan.files().values().forEach(entry -> declared.add(entry.source()));
-    manifestData(declared);
-    scriptsAndData();
-    declareNamespaces();
-    if (plan.isOpen()) {
-      plan.widen(folder, path -> ArchiveMemberPaths.module(path).isEmpty() || isData(path));
+    predictedContents.files().values().forEach(entry -> declaredFiles.add(entry.sourcePath()));
+    addManifestData(declaredFiles);
+    addScriptsHeadersAndDataFiles();
+    addLegacyNamespacePackages();
+    if (predictedContents.isIncomplete()) {
+      predictedContents.addOptionalPackageFiles(
+          projectFiles,
+          path -> ArchiveMemberPaths.toModulePath(path).isEmpty() || isInNonPackageDirectory(path));
     }
-    Supplier<Set<String>> packed =
-        new Lazy<>(() -> new SetuptoolsManifestEvaluator(folder).applyTo(folder.files("")));
-    plan.unpacked = path -> !packed.get().contains(path);
+    Supplier<Set<String>> sdistFiles =
+        new Lazy<>(() ->
+            new SetuptoolsManifestEvaluator(projectFiles).applyTo(projectFiles.listFiles("")));
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
   }
 
-  private void installPackage(String name, Need need) {
-    if (packages.put(ArchiveMemberPaths.asFolder(source(name)), name) == null
-        && need != Need.ALWAYS) {
-      doubtful.add(name);
+  private void addPackage(String name, ExpectedPresence presence) {
+    if (packageNameBySourceDir.put(
+                ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(name)), name)
+            == null
+        && presence != ExpectedPresence.ALWAYS) {
+      optionalPackages.add(name);
     }
     // setuptools leaves out the script only if it is run directly.
-    folder
-        .globFiles(source(name) + "/*.py", false)
-        .forEach(path -> add(name, path, path.equals("setup.py") ? Need.OPTIONAL : need));
+    projectFiles
+        .globFiles(resolvePackageDirectory(name) + "/*.py", false)
+        .forEach(path ->
+            addPackageFile(
+                name, path, path.equals("setup.py") ? ExpectedPresence.OPTIONAL : presence));
   }
 
-  private void installModule(String name, Need need) {
+  private void addModule(String name, ExpectedPresence presence) {
     String path = name.replace('.', '/');
-    String owner = ArchiveMemberPaths.normal(ArchiveMemberPaths.folder(path));
-    Stream.of(ArchiveMemberPaths.name(path), owner.isEmpty() ? "" : "__init__")
-        .map(file -> ArchiveMemberPaths.join(source(owner), file + ".py"))
-        .filter(folder::has)
-        .forEach(file -> add(owner, file, need));
+    String parentPackage = ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(path));
+    Stream.of(ArchiveMemberPaths.fileName(path), parentPackage.isEmpty() ? "" : "__init__")
+        .map(file -> ArchiveMemberPaths.join(resolvePackageDirectory(parentPackage), file + ".py"))
+        .filter(projectFiles::hasFile)
+        .forEach(file -> addPackageFile(parentPackage, file, presence));
   }
 
-  private void installUsualLayout() {
-    if (folders.containsKey("")) {
-      ConventionalPackageLayout.install(build, List.of(ArchiveMemberPaths.normal(folders.get(""))));
+  private void addConventionalPackages() {
+    if (packageDirs.containsKey("")) {
+      ConventionalPackageLayout.addDiscoveredPackages(
+          context, List.of(ArchiveMemberPaths.normalize(packageDirs.get(""))));
     } else {
-      ConventionalPackageLayout.install(build);
+      ConventionalPackageLayout.addDiscoveredPackages(context);
     }
-    folders.forEach((name, path) -> {
+    packageDirs.forEach((name, path) -> {
       if (!name.isEmpty()) {
-        ConventionalPackageLayout.install(build, path, name.replace('.', '/'), false);
+        ConventionalPackageLayout.addModuleOrPackage(context, path, name.replace('.', '/'), false);
       }
     });
   }
 
-  private void declareNamespaces() {
-    exact(values.strings(options.get("namespace_packages")))
-        .possible()
-        .forEach(plan.namespaces::add);
+  private void addLegacyNamespacePackages() {
+    markIncompleteIfUncertain(converter.flattenToStrings(options.get("namespace_packages")))
+        .possibleItems()
+        .forEach(predictedContents.legacyNamespacePackages::add);
     // The loader of a namespace takes the place of its `__init__.py`.
-    plan.remove((installed, _) ->
-        installed.endsWith("/__init__.py")
-            && plan.namespaces.contains(
-                ArchiveMemberPaths.module(installed).orElseThrow().replace('/', '.')));
+    predictedContents.removeIf((wheelPath, _) ->
+        wheelPath.endsWith("/__init__.py")
+            && predictedContents.legacyNamespacePackages.contains(
+                ArchiveMemberPaths.toModulePath(wheelPath).orElseThrow().replace('/', '.')));
   }
 
   /// A module in a folder that is no package can only be installed as data.
-  private boolean isData(String module) {
-    return ArchiveMemberPaths.above(module).stream()
-        .takeWhile(outer -> !outer.isEmpty() && !packages.containsKey(outer))
-        .anyMatch(outer -> !folder.has(outer + "__init__.py"));
+  private boolean isInNonPackageDirectory(String modulePath) {
+    return ArchiveMemberPaths.ancestorDirectories(modulePath).stream()
+        .takeWhile(
+            directory -> !directory.isEmpty() && !packageNameBySourceDir.containsKey(directory))
+        .anyMatch(directory -> !projectFiles.hasFile(directory + "__init__.py"));
   }
 
-  private <T> PartiallyKnownList<T> exact(PartiallyKnownList<T> list) {
-    if (!list.isExact()) {
-      plan.open();
+  private <T> PartiallyKnownList<T> markIncompleteIfUncertain(PartiallyKnownList<T> list) {
+    if (!list.isFullyKnown()) {
+      predictedContents.markIncomplete();
     }
     return list;
   }
 
-  private static <T> void each(PartiallyKnownList<T> list, BiConsumer<T, Need> action) {
-    Set<T> certain = new HashSet<>(list.certain());
-    new LinkedHashSet<>(list.possible())
-        .forEach(item -> action.accept(item, certain.contains(item) ? Need.ALWAYS : Need.OPTIONAL));
+  private static <T> void forEachPossibleItem(
+      PartiallyKnownList<T> list, BiConsumer<T, ExpectedPresence> action) {
+    Set<T> certainItems = new HashSet<>(list.certainItems());
+    new LinkedHashSet<>(list.possibleItems())
+        .forEach(item ->
+            action.accept(
+                item,
+                certainItems.contains(item) ? ExpectedPresence.ALWAYS : ExpectedPresence.OPTIONAL));
   }
 
-  private String source(String name) {
-    String path = ArchiveMemberPaths.asFolder(name.replace('.', '/'));
-    for (String outer :
-        Stream.concat(Stream.of(path), ArchiveMemberPaths.above(path).stream()).toList()) {
-      String place =
-          folders.getOrDefault(
-              ArchiveMemberPaths.normal(outer).replace('/', '.'),
-              folders.get(ArchiveMemberPaths.normal(outer)));
-      if (place != null) {
-        return ArchiveMemberPaths.join(place, path.substring(outer.length()));
+  private String resolvePackageDirectory(String packageName) {
+    String path = ArchiveMemberPaths.toDirectoryPath(packageName.replace('.', '/'));
+    for (String directory :
+        Stream.concat(Stream.of(path), ArchiveMemberPaths.ancestorDirectories(path).stream())
+            .toList()) {
+      String packageDir =
+          packageDirs.getOrDefault(
+              ArchiveMemberPaths.normalize(directory).replace('/', '.'),
+              packageDirs.get(ArchiveMemberPaths.normalize(directory)));
+      if (packageDir != null) {
+        return ArchiveMemberPaths.join(packageDir, path.substring(directory.length()));
       }
     }
-    return ArchiveMemberPaths.normal(path);
+    return ArchiveMemberPaths.normalize(path);
   }
 
-  private void add(String name, String path, Need need) {
-    String source = ArchiveMemberPaths.asFolder(source(name));
-    String shared =
-        Stream.concat(Stream.of(source), ArchiveMemberPaths.above(source).stream())
+  private void addPackageFile(String packageName, String path, ExpectedPresence presence) {
+    String sourceDirectory =
+        ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(packageName));
+    String commonAncestor =
+        Stream.concat(
+                Stream.of(sourceDirectory),
+                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).stream())
             .filter(path::startsWith)
             .findFirst()
             .orElseThrow();
-    String up =
+    String pathToAncestor =
         "../"
             .repeat(
-                ArchiveMemberPaths.above(source).size() - ArchiveMemberPaths.above(shared).size());
-    plan.install(
-        name.replace('.', '/') + "/" + up + path.substring(shared.length()),
+                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).size()
+                    - ArchiveMemberPaths.ancestorDirectories(commonAncestor).size());
+    predictedContents.addFile(
+        packageName.replace('.', '/')
+            + "/"
+            + pathToAncestor
+            + path.substring(commonAncestor.length()),
         path,
-        doubtful.contains(name) ? Need.OPTIONAL : need);
+        optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
   }
 
   /// The patterns of an option by package. The empty name stands for all.
-  private Map<String, Map<String, Need>> patterns(String option) {
-    Map<String, Map<String, Need>> patterns = new HashMap<>();
-    each(
-        exact(
-            values.entries(
+  private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
+    Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
+    forEachPossibleItem(
+        markIncompleteIfUncertain(
+            converter.flatMapEntries(
                 options.get(option),
-                (name, texts) -> values.strings(texts).map(text -> Map.entry(name, text)))),
-        (entry, need) ->
+                (packageName, globs) ->
+                    converter.flattenToStrings(globs).map(text -> Map.entry(packageName, text)))),
+        (entry, presence) ->
             patterns
                 .computeIfAbsent(entry.getKey(), _ -> new HashMap<>())
-                .put(entry.getValue(), need));
+                .put(entry.getValue(), presence));
     return patterns;
   }
 
-  private Set<String> packageData() {
-    Map<String, Map<String, Need>> patterns = patterns("package_data");
-    Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
-    Set<String> added = new HashSet<>();
+  private Set<String> addPackageData() {
+    Map<String, Map<String, ExpectedPresence>> patterns = readPatternsByPackage("package_data");
+    Map<String, Map<String, ExpectedPresence>> excludePatterns =
+        readPatternsByPackage("exclude_package_data");
+    Set<String> addedFiles = new HashSet<>();
     // A command may set the patterns again, as for each platform.
-    boolean replaced =
-        ownCommands
-            && options.script.stream()
+    boolean mayOverridePackageData =
+        hasCustomCommands
+            && options.setupPyAst.stream()
                 .flatMap(script -> script.walk().stream())
                 .anyMatch(node ->
                     node.kind() == PythonAstNode.Kind.ATTRIBUTE
                         && node.text().equals("package_data"));
-    packages.forEach((source, name) -> {
+    packageNameBySourceDir.forEach((sourceDirectory, packageName) -> {
       // setuptools 69 began to add type information.
-      Map<String, Need> own =
-          new HashMap<>(Map.of("*.pyi", Need.OPTIONAL, "py.typed", Need.OPTIONAL));
-      Stream.of("", name).forEach(key -> own.putAll(patterns.getOrDefault(key, Map.of())));
-      own.forEach((pattern, need) ->
-          folder.globFiles(source + pattern, false).stream()
-              .filter(path -> !isExcluded(excluded, source, name, path))
+      Map<String, ExpectedPresence> packagePatterns =
+          new HashMap<>(
+              Map.of("*.pyi", ExpectedPresence.OPTIONAL, "py.typed", ExpectedPresence.OPTIONAL));
+      Stream.of("", packageName)
+          .forEach(key -> packagePatterns.putAll(patterns.getOrDefault(key, Map.of())));
+      packagePatterns.forEach((pattern, presence) ->
+          projectFiles.globFiles(sourceDirectory + pattern, false).stream()
+              .filter(path -> !isExcluded(excludePatterns, sourceDirectory, packageName, path))
               .forEach(path -> {
-                add(name, path, replaced && need == Need.ALWAYS ? Need.LISTED : need);
-                added.add(path);
+                addPackageFile(
+                    packageName,
+                    path,
+                    mayOverridePackageData && presence == ExpectedPresence.ALWAYS
+                        ? ExpectedPresence.LISTED
+                        : presence);
+                addedFiles.add(path);
               }));
     });
-    return added;
+    return addedFiles;
   }
 
   private boolean isExcluded(
-      Map<String, Map<String, Need>> excluded, String source, String name, String path) {
-    return Stream.of("", name)
-        .flatMap(key -> excluded.getOrDefault(key, Map.of()).entrySet().stream())
+      Map<String, Map<String, ExpectedPresence>> excludePatterns,
+      String sourceDirectory,
+      String packageName,
+      String path) {
+    return Stream.of("", packageName)
+        .flatMap(key -> excludePatterns.getOrDefault(key, Map.of()).entrySet().stream())
         .anyMatch(pattern ->
-            pattern.getValue() == Need.ALWAYS
-                && BoundedGlobMatcher.fnmatch(source + pattern.getKey(), path, folder));
+            pattern.getValue() == ExpectedPresence.ALWAYS
+                && BoundedGlobMatcher.fnmatch(
+                    sourceDirectory + pattern.getKey(), path, projectFiles));
   }
 
   /// With `include_package_data`, each file of the sdist's list goes to the nearest package.
-  private void manifestData(Set<String> defaults) {
-    Optional<Boolean> wanted = options.get("include_package_data").truth();
-    if (!wanted.orElse(true)) {
+  private void addManifestData(Set<String> defaultFiles) {
+    Optional<Boolean> includePackageData = options.get("include_package_data").truthiness();
+    if (!includePackageData.orElse(true)) {
       return;
     }
-    Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
-    boolean exact =
-        wanted.isPresent()
-            && values
-                .entries(options.get("exclude_package_data"), (_, texts) -> values.strings(texts))
-                .isExact();
+    Map<String, Map<String, ExpectedPresence>> excludePatterns =
+        readPatternsByPackage("exclude_package_data");
+    boolean areOptionsFullyKnown =
+        includePackageData.isPresent()
+            && converter
+                .flatMapEntries(
+                    options.get("exclude_package_data"),
+                    (_, globs) -> converter.flattenToStrings(globs))
+                .isFullyKnown();
     // setuptools compares paths as they are spelled, and its versions spell `./src` differently.
-    boolean dotted = ".".equals(folders.get(""));
-    boolean unclear =
-        folders.values().stream().anyMatch(path -> path.startsWith("./"))
-            || new SetuptoolsManifestEvaluator(folder).hasDots();
+    boolean isRootPackageDirDot = ".".equals(packageDirs.get(""));
+    boolean hasAmbiguousPaths =
+        packageDirs.values().stream().anyMatch(path -> path.startsWith("./"))
+            || new SetuptoolsManifestEvaluator(projectFiles).hasDotRelativePaths();
     // Only `packages=[""]` spells the top folder as the list does.
-    boolean topHasData =
-        folders.values().stream().map(ArchiveMemberPaths::normal).noneMatch(String::isEmpty);
-    Need need = exact && !unclear ? Need.ALWAYS : Need.OPTIONAL;
-    Stream<String> listed =
-        listed().stream()
-            .filter(line -> unclear || dotted == line.startsWith("./"))
+    boolean rootPackageReceivesData =
+        packageDirs.values().stream().map(ArchiveMemberPaths::normalize).noneMatch(String::isEmpty);
+    ExpectedPresence presence =
+        areOptionsFullyKnown && !hasAmbiguousPaths
+            ? ExpectedPresence.ALWAYS
+            : ExpectedPresence.OPTIONAL;
+    Stream<String> manifestFiles =
+        listInitialManifestFiles().stream()
+            .filter(line -> hasAmbiguousPaths || isRootPackageDirDot == line.startsWith("./"))
             .map(line -> line.replaceFirst("^\\./", ""))
-            .filter(folder.tree::has);
+            .filter(projectFiles.tree::hasFile);
     for (String path :
-        dotted && !unclear
-            ? listed.toList()
-            : new SetuptoolsManifestEvaluator(folder)
+        isRootPackageDirDot && !hasAmbiguousPaths
+            ? manifestFiles.toList()
+            : new SetuptoolsManifestEvaluator(projectFiles)
                 .applyTo(
-                    Stream.concat(defaults.stream().filter(path -> path.endsWith(".py")), listed)
+                    Stream.concat(
+                            defaultFiles.stream().filter(path -> path.endsWith(".py")),
+                            manifestFiles)
                         .toList())) {
-      ArchiveMemberPaths.above(path).stream()
-          .filter(outer -> packages.containsKey(outer) && (topHasData || !outer.isEmpty()))
+      ArchiveMemberPaths.ancestorDirectories(path).stream()
+          .filter(directory ->
+              packageNameBySourceDir.containsKey(directory)
+                  && (rootPackageReceivesData || !directory.isEmpty()))
           .findFirst()
-          .ifPresent(source -> {
-            String name = packages.getOrDefault(source, "");
-            if (!(path.endsWith(".py") && ArchiveMemberPaths.folder(path).equals(source))
-                && !isExcluded(excluded, source, name, path)) {
+          .ifPresent(sourceDirectory -> {
+            String packageName = packageNameBySourceDir.getOrDefault(sourceDirectory, "");
+            if (!(path.endsWith(".py")
+                    && ArchiveMemberPaths.parentDirectory(path).equals(sourceDirectory))
+                && !isExcluded(excludePatterns, sourceDirectory, packageName, path)) {
 
-              add(name, path, ownCommands && need == Need.ALWAYS ? Need.LISTED : need);
+              addPackageFile(
+                  packageName,
+                  path,
+                  hasCustomCommands && presence == ExpectedPresence.ALWAYS
+                      ? ExpectedPresence.LISTED
+                      : presence);
             }
           });
     }
   }
 
   /// A plug-in lists all files of a repository. In an sdist, setuptools reads its earlier list.
-  private List<String> listed() {
-    if (folder.tree instanceof CommitFileTree) {
-      boolean plugIn =
-          options.names("use_scm_version")
-              || options.names("pbr")
+  private List<String> listInitialManifestFiles() {
+    if (projectFiles.tree instanceof CommitFileTree) {
+      boolean hasVcsPlugin =
+          options.hasOption("use_scm_version")
+              || options.hasOption("pbr")
               || Stream.concat(
-                      build.tools().stream(),
-                      values.strings(options.get("setup_requires")).possible().stream()
-                          .map(line -> DeclaredRequirement.parse(line).target().name()))
+                      context.buildRequirementNames().stream(),
+                      converter
+                          .flattenToStrings(options.get("setup_requires"))
+                          .possibleItems()
+                          .stream()
+                          .map(line -> DeclaredRequirement.parse(line).requiredPackage().name()))
                   .anyMatch(tool -> tool.matches("setuptools-(scm|git)|pbr"));
-      return plugIn ? folder.files("") : List.of();
+      return hasVcsPlugin ? projectFiles.listFiles("") : List.of();
     }
-    String name =
-        build
+    String eggInfoName =
+        context
             .pyproject()
             .tableAt("project")
             .optionalString("name")
             .or(() -> options.get("name").asText())
             .map(text -> text.replaceAll("[^A-Za-z0-9.]+", "_") + ".egg-info")
             .orElse("");
-    return folder.children(folders.getOrDefault("", "")).stream()
+    return projectFiles.listChildren(packageDirs.getOrDefault("", "")).stream()
         .filter(path ->
-            name.isEmpty()
-                ? EggInfoMetadata.isOf(folder.release, path)
-                : ArchiveMemberPaths.name(path).equals(name))
-        .flatMap(path -> folder.text(path + "/SOURCES.txt").lines())
+            eggInfoName.isEmpty()
+                ? EggInfoMetadata.isEggInfoOfRelease(projectFiles.release, path)
+                : ArchiveMemberPaths.fileName(path).equals(eggInfoName))
+        .flatMap(path -> projectFiles.readText(path + "/SOURCES.txt").lines())
         .toList();
   }
 
-  private void scriptsAndData() {
-    PartiallyKnownList<String> scripts = exact(values.strings(options.get("scripts")));
-    each(scripts, (path, need) -> copy(".data/scripts", path, need));
-    if (scripts.open()) {
+  private void addScriptsHeadersAndDataFiles() {
+    PartiallyKnownList<String> scripts =
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("scripts")));
+    forEachPossibleItem(
+        scripts, (path, presence) -> addFileToDirectory(".data/scripts", path, presence));
+    if (scripts.mayHaveUnknownItems()) {
       Stream.of("bin/*", "scripts/*")
-          .flatMap(pattern -> folder.globFiles(pattern, false).stream())
-          .filter(build.code()::hasLiteral)
-          .forEach(path -> copy(".data/scripts", path, Need.OPTIONAL));
+          .flatMap(pattern -> projectFiles.globFiles(pattern, false).stream())
+          .filter(context.buildScripts()::hasStringLiteral)
+          .forEach(path -> addFileToDirectory(".data/scripts", path, ExpectedPresence.OPTIONAL));
     }
-    each(
-        exact(values.strings(options.get("headers"))),
-        (path, need) -> copy(".data/headers", path, need));
-    PartiallyKnownList<Map.Entry<String, String>> data =
-        exact(
-            values.any(
-                options.get("data_files").options().stream().map(this::dataFiles).toList(),
+    forEachPossibleItem(
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("headers"))),
+        (path, presence) -> addFileToDirectory(".data/headers", path, presence));
+    PartiallyKnownList<Map.Entry<String, String>> dataFiles =
+        markIncompleteIfUncertain(
+            converter.mergeAlternatives(
+                options.get("data_files").alternatives().stream()
+                    .map(this::readDataFilesOption)
+                    .toList(),
                 Object::equals));
-    each(
-        data,
-        (file, need) ->
-            copy(
+    forEachPossibleItem(
+        dataFiles,
+        (file, presence) ->
+            addFileToDirectory(
                 file.getKey().startsWith("/") ? file.getKey() : ".data/data/" + file.getKey(),
                 file.getValue(),
-                need));
-    if (data.open()) {
-      folder.tree.paths().stream()
+                presence));
+    if (dataFiles.mayHaveUnknownItems()) {
+      projectFiles.tree.paths().stream()
           .filter(path -> path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d"))
           .forEach(path ->
-              copy(
+              addFileToDirectory(
                   ".data/data/share/man/man" + path.charAt(path.length() - 1),
                   path,
-                  Need.OPTIONAL));
+                  ExpectedPresence.OPTIONAL));
     }
   }
 
-  private PartiallyKnownList<Map.Entry<String, String>> dataFiles(SetupPyExpressionValue value) {
+  private PartiallyKnownList<Map.Entry<String, String>> readDataFilesOption(
+      SetupPyExpressionValue value) {
     BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<Map.Entry<String, String>>>
-        files = (place, paths) -> values.strings(paths).map(path -> Map.entry(place, path));
-    if (!(value instanceof SetupPyExpressionValue.Items(List<SetupPyExpressionValue> items, _))) {
-      return values.entries(value, files);
+        pairWithDirectory =
+            (targetDirectory, paths) ->
+                converter.flattenToStrings(paths).map(path -> Map.entry(targetDirectory, path));
+    if (!(value
+        instanceof SetupPyExpressionValue.ListValue(List<SetupPyExpressionValue> items, _))) {
+      return converter.flatMapEntries(value, pairWithDirectory);
     }
-    return PartiallyKnownList.all(
+    return PartiallyKnownList.concat(
         items.stream()
             .map(item ->
-                values.any(
-                    item.options().stream()
-                        .map(one ->
-                            one
+                converter.mergeAlternatives(
+                    item.alternatives().stream()
+                        .map(alternative ->
+                            alternative
                                         instanceof
-                                        SetupPyExpressionValue.Items(
+                                        SetupPyExpressionValue.ListValue(
                                             List<SetupPyExpressionValue> pair,
                                             _)
                                     && pair.size() == 2
                                 ? pair.getFirst()
                                     .asText()
-                                    .map(place -> files.apply(place, pair.getLast()))
+                                    .map(targetDirectory ->
+                                        pairWithDirectory.apply(targetDirectory, pair.getLast()))
                                     .orElse(PartiallyKnownList.unknown())
-                                : files.apply("", one))
+                                : pairWithDirectory.apply("", alternative))
                         .toList(),
                     Object::equals)));
   }
 
-  private void copy(String place, String path, Need need) {
-    if (folder.has(path)) {
-      plan.install(
-          place + "/" + ArchiveMemberPaths.name(path), ArchiveMemberPaths.normal(path), need);
+  private void addFileToDirectory(String targetDirectory, String path, ExpectedPresence presence) {
+    if (projectFiles.hasFile(path)) {
+      predictedContents.addFile(
+          targetDirectory + "/" + ArchiveMemberPaths.fileName(path),
+          ArchiveMemberPaths.normalize(path),
+          presence);
     }
   }
 }

@@ -12,111 +12,135 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// How setuptools finds packages that the settings do not list.
 final class SetuptoolsPackageDiscovery {
-  private static final List<String> NO_PACKAGES =
+  private static final List<String> FLAT_LAYOUT_EXCLUDED_PACKAGES =
       Stream.of(
               "ci bin debian doc docs documentation manpages news newsfragments changelog test tests unit_test unit_tests example examples scripts tools util utils python build dist venv env requirements tasks fabfile site_scons benchmark benchmarks exercise exercises htmlcov [._]*"
                   .split(" "))
           .flatMap(name -> Stream.of(name, name + ".*"))
           .toList();
-  private static final List<String> NO_MODULES =
+  private static final List<String> FLAT_LAYOUT_EXCLUDED_MODULES =
       List.of(
           "setup conftest test tests example examples build toxfile noxfile pavement dodo tasks fabfile [Ss][Cc]onstruct conanfile manage benchmark benchmarks exercise exercises [._]*"
               .split(" "));
-  private static final String IDENTIFIER = "(?U)[^\\W\\d]\\w*";
+  private static final String IDENTIFIER_REGEX = "(?U)[^\\W\\d]\\w*";
 
   private SetuptoolsPackageDiscovery() {}
 
   /// Dotted names of packages and of single modules.
-  record Found(List<String> packages, List<String> modules) {}
+  record DiscoveryResult(List<String> packages, List<String> modules) {}
 
   /// An sdist lacks the `__init__.py` of an excluded package, so the packages inside it are
   /// doubtful.
-  static List<SetupPyExpressionValue> found(
-      TrackingProjectFileReader folder,
+  static List<SetupPyExpressionValue> evaluateFindPackages(
+      TrackingProjectFileReader projectFiles,
       String root,
-      boolean namespaces,
-      List<String> include,
-      List<String> exclude) {
-    Set<String> names = new TreeSet<>(packages(folder, root, namespaces, include, exclude));
-    List<String> gaps =
-        namespaces ? List.of() : exclude.stream().filter(name -> name.matches("[\\w.]+")).toList();
-    for (String gap : gaps) {
-      packages(folder, root + "/" + gap.replace('.', '/'), false, List.of("*"), List.of()).stream()
-          .map(inner -> gap + "." + inner)
-          .filter(name -> folder.matchesAny(include, name) && !folder.matchesAny(exclude, name))
+      boolean includeNamespaces,
+      List<String> includePatterns,
+      List<String> excludePatterns) {
+    Set<String> names =
+        new TreeSet<>(
+            findPackages(projectFiles, root, includeNamespaces, includePatterns, excludePatterns));
+    List<String> excludedPackages =
+        includeNamespaces
+            ? List.of()
+            : excludePatterns.stream().filter(name -> name.matches("[\\w.]+")).toList();
+    for (String excludedPackage : excludedPackages) {
+      findPackages(
+              projectFiles,
+              root + "/" + excludedPackage.replace('.', '/'),
+              false,
+              List.of("*"),
+              List.of())
+          .stream()
+          .map(subpackage -> excludedPackage + "." + subpackage)
+          .filter(name ->
+              projectFiles.matchesAny(includePatterns, name)
+                  && !projectFiles.matchesAny(excludePatterns, name))
           .forEach(names::add);
     }
-    List<String> inGaps = gaps.stream().map(gap -> gap + ".*").toList();
+    List<String> uncertainSubpackagePatterns =
+        excludedPackages.stream().map(excludedPackage -> excludedPackage + ".*").toList();
     return names.stream()
         .map(name ->
-            folder.matchesAny(inGaps, name)
-                ? new SetupPyExpressionValue.Text(name).maybe()
-                : new SetupPyExpressionValue.Text(name))
+            projectFiles.matchesAny(uncertainSubpackagePatterns, name)
+                ? new SetupPyExpressionValue.StringValue(name).orAbsent()
+                : new SetupPyExpressionValue.StringValue(name))
         .toList();
   }
 
-  static List<String> packages(
-      TrackingProjectFileReader folder,
+  static List<String> findPackages(
+      TrackingProjectFileReader projectFiles,
       String root,
-      boolean namespaces,
-      List<String> include,
-      List<String> exclude) {
+      boolean includeNamespaces,
+      List<String> includePatterns,
+      List<String> excludePatterns) {
     List<String> packages = new ArrayList<>();
-    Deque<String> rest = new ArrayDeque<>(folder.children(root));
-    while (!rest.isEmpty()) {
-      String path = rest.pop();
-      String name = TrackingProjectFileReader.inside(root, path).replace('/', '.');
-      if (!folder.has(path)
-          && !ArchiveMemberPaths.name(path).contains(".")
-          && (namespaces || folder.has(path + "/__init__.py"))) {
-        if (folder.matchesAny(include, name)
-            && !folder.matchesAny(exclude, name)
+    Deque<String> pendingPaths = new ArrayDeque<>(projectFiles.listChildren(root));
+    while (!pendingPaths.isEmpty()) {
+      String path = pendingPaths.pop();
+      String name = TrackingProjectFileReader.relativize(root, path).replace('/', '.');
+      if (!projectFiles.hasFile(path)
+          && !ArchiveMemberPaths.fileName(path).contains(".")
+          && (includeNamespaces || projectFiles.hasFile(path + "/__init__.py"))) {
+        if (projectFiles.matchesAny(includePatterns, name)
+            && !projectFiles.matchesAny(excludePatterns, name)
             && !name.equals("ez_setup")
             && !name.endsWith("__pycache__")) {
           packages.add(name);
         }
-        rest.addAll(folder.children(path));
+        pendingPaths.addAll(projectFiles.listChildren(path));
       }
     }
     return packages;
   }
 
   /// The automatic discovery. It adds `src` to the folders if that decides.
-  static Found automatic(TrackingProjectFileReader folder, Map<String, String> folders) {
-    List<String> named =
-        folders.keySet().stream()
+  static DiscoveryResult discoverAutomatically(
+      TrackingProjectFileReader projectFiles, Map<String, String> packageDirs) {
+    List<String> explicitPackages =
+        packageDirs.keySet().stream()
             .filter(name -> !name.isEmpty())
             .flatMap(name ->
                 Stream.concat(
                     Stream.of(name),
-                    packages(folder, folders.getOrDefault(name, ""), true, List.of("*"), List.of())
+                    findPackages(
+                            projectFiles,
+                            packageDirs.getOrDefault(name, ""),
+                            true,
+                            List.of("*"),
+                            List.of())
                         .stream()
-                        .map(inner -> name + "." + inner)))
+                        .map(subpackage -> name + "." + subpackage)))
             .toList();
-    if (!named.isEmpty()) {
-      return new Found(named, List.of());
+    if (!explicitPackages.isEmpty()) {
+      return new DiscoveryResult(explicitPackages, List.of());
     }
-    String source = folders.getOrDefault("", "src");
-    if (folder.hasFolder(source)) {
-      folders.put("", source);
-      return new Found(
-          packages(folder, source, true, List.of("*"), List.of()),
-          modules(folder, source, List.of()));
+    String sourceRoot = packageDirs.getOrDefault("", "src");
+    if (projectFiles.hasDirectory(sourceRoot)) {
+      packageDirs.put("", sourceRoot);
+      return new DiscoveryResult(
+          findPackages(projectFiles, sourceRoot, true, List.of("*"), List.of()),
+          findModules(projectFiles, sourceRoot, List.of()));
     }
-    List<String> flat =
-        packages(folder, "", true, List.of("*"), NO_PACKAGES).stream()
+    List<String> flatLayoutPackages =
+        findPackages(projectFiles, "", true, List.of("*"), FLAT_LAYOUT_EXCLUDED_PACKAGES).stream()
             .filter(name ->
                 Stream.of(name.replaceFirst("^(\\w+)-stubs", "$1").split("\\."))
-                    .allMatch(part -> part.matches(IDENTIFIER)))
+                    .allMatch(part -> part.matches(IDENTIFIER_REGEX)))
             .toList();
-    return new Found(flat, flat.isEmpty() ? modules(folder, "", NO_MODULES) : List.of());
+    return new DiscoveryResult(
+        flatLayoutPackages,
+        flatLayoutPackages.isEmpty()
+            ? findModules(projectFiles, "", FLAT_LAYOUT_EXCLUDED_MODULES)
+            : List.of());
   }
 
-  private static List<String> modules(
-      TrackingProjectFileReader folder, String root, List<String> exclude) {
-    return folder.globFiles(root + "/*.py", false).stream()
-        .map(path -> ArchiveMemberPaths.name(path).replaceFirst("\\.py$", ""))
-        .filter(name -> name.matches(IDENTIFIER) && !folder.matchesAny(exclude, name))
+  private static List<String> findModules(
+      TrackingProjectFileReader projectFiles, String root, List<String> excludePatterns) {
+    return projectFiles.globFiles(root + "/*.py", false).stream()
+        .map(path -> ArchiveMemberPaths.fileName(path).replaceFirst("\\.py$", ""))
+        .filter(name ->
+            name.matches(IDENTIFIER_REGEX) && !projectFiles.matchesAny(excludePatterns, name))
         .toList();
   }
 }

@@ -18,208 +18,238 @@ import org.asaman.proof.tree.FileTree;
 /// A project's build settings, read once and without running anything. Only these grant a file its
 /// place: nothing that an uploader generates does.
 ///
-/// @param code the files that the build runs
-/// @param read the files that the settings were read from, whether they exist or not
+/// @param buildScripts the files that the build runs
+/// @param settingsPaths the files that the settings were read from, whether they exist or not
 public record StaticallyAnalyzedProject(
     FileTree files,
     Release release,
     TomlTableReader pyproject,
-    String backend,
-    PredictedWheelContents plan,
+    String backendName,
+    PredictedWheelContents predictedContents,
     DeclaredProjectMetadata metadata,
-    ProjectBuildScripts code,
-    Set<String> read,
-    GitAttributes attributes) {
+    ProjectBuildScripts buildScripts,
+    Set<String> settingsPaths,
+    GitAttributes gitAttributes) {
   /// A folder with one of these is a project.
-  public static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+  public static final List<String> PROJECT_FILE_NAMES =
+      List.of("pyproject.toml", "setup.py", "setup.cfg");
 
   /// What reading a project usually needs, so that one request can fetch it.
-  public static final List<String> USUAL_FILES =
-      Stream.concat(SETTINGS.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
+  public static final List<String> FILES_TO_PREFETCH =
+      Stream.concat(
+              PROJECT_FILE_NAMES.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
           .toList();
 
   /// A backend, and the names by which a project asks for it.
   ///
   /// @param name that of its distribution
   /// @param modules the top modules by which `build-backend` names it
-  private record Model(String name, Set<String> modules, BuildBackendSimulator backend) {}
+  private record KnownBackend(String name, Set<String> modules, BuildBackendSimulator simulator) {}
 
-  private static final List<Model> BACKENDS =
+  private static final List<KnownBackend> KNOWN_BACKENDS =
       List.of(
-          new Model("hatchling", Set.of("hatchling"), new HatchlingBackendSimulator()),
-          new Model(
+          new KnownBackend("hatchling", Set.of("hatchling"), new HatchlingBackendSimulator()),
+          new KnownBackend(
               "flit-core", Set.of("flit_core", "flit", "flit_scm"), new FlitBackendSimulator()),
-          new Model(
+          new KnownBackend(
               "poetry-core",
               Set.of("poetry", "poetry_dynamic_versioning"),
               new PoetryBackendSimulator()),
-          new Model("pdm-backend", Set.of("pdm"), new PdmBackendSimulator()),
-          new Model("uv-build", Set.of("uv_build", "uv"), new UvBackendSimulator()),
-          new Model("maturin", Set.of("maturin"), new MaturinBackendSimulator()),
-          new Model("meson-python", Set.of("mesonpy"), new MesonBackendSimulator()),
-          new Model(
+          new KnownBackend("pdm-backend", Set.of("pdm"), new PdmBackendSimulator()),
+          new KnownBackend("uv-build", Set.of("uv_build", "uv"), new UvBackendSimulator()),
+          new KnownBackend("maturin", Set.of("maturin"), new MaturinBackendSimulator()),
+          new KnownBackend("meson-python", Set.of("mesonpy"), new MesonBackendSimulator()),
+          new KnownBackend(
               "scikit-build-core", Set.of("scikit_build_core"), new ScikitBuildBackendSimulator()),
-          new Model(
-              SetuptoolsBackendSimulator.NAME,
-              Set.of(SetuptoolsBackendSimulator.NAME),
+          new KnownBackend(
+              SetuptoolsBackendSimulator.BACKEND_NAME,
+              Set.of(SetuptoolsBackendSimulator.BACKEND_NAME),
               new SetuptoolsBackendSimulator()));
 
   /// The keys under which tools name the file that they write the version to.
-  private static final Pattern VERSION_KEY =
+  private static final Pattern VERSION_FILE_KEY_PATTERN =
       Pattern.compile(
           "(?s)tool\\..*\\.(write[-_]to|version[-_]?file\\w*|(hooks\\.version|version\\w*\\.\\w+|write)\\.(path|file)|persistent-substitution|source-file|build-file)");
 
   /// Reads the settings of a source distribution or a commit.
   ///
   /// @throws AsamanException if the settings are malformed or exceed a limit
-  public static StaticallyAnalyzedProject read(FileTree files, Release release) {
-    TrackingProjectFileReader folder = new TrackingProjectFileReader(files, release);
+  public static StaticallyAnalyzedProject analyze(FileTree files, Release release) {
+    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
     try {
-      return read(folder, folder.toml("pyproject.toml"));
+      return analyze(projectFiles, projectFiles.readToml("pyproject.toml"));
     } catch (AsamanException e) {
       throw switch (e.problem()) {
         case Problem.InvalidInput(String file, int line, int column, Message message) ->
-            folder.refused(file + ":" + line + ":" + column, message.withoutHints().oneLine());
+            projectFiles.createBadSourceException(
+                file + ":" + line + ":" + column, message.withoutHints().oneLine());
         case Problem.BadFile(String file, Message message)
-            when folder.read.contains(ArchiveMemberPaths.normal(file)) ->
-            folder.refused(file, message.withoutHints().oneLine());
+            when projectFiles.requestedPaths.contains(ArchiveMemberPaths.normalize(file)) ->
+            projectFiles.createBadSourceException(file, message.withoutHints().oneLine());
         default -> e;
       };
     }
   }
 
-  private static StaticallyAnalyzedProject read(
-      TrackingProjectFileReader folder, TomlTableReader pyproject) {
-    TomlTableReader system = pyproject.tableAt("build-system");
-    TomlTableReader caller =
-        system
+  private static StaticallyAnalyzedProject analyze(
+      TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
+    TomlTableReader buildSystem = pyproject.tableAt("build-system");
+    TomlTableReader backendSettings =
+        buildSystem
                 .optionalString("build-backend")
                 .equals(Optional.of(PyprojectBuildSystem.ASAMAN_BACKEND))
             ? pyproject.tableAt("tool.asaman")
-            : system;
-    String module =
-        caller
-            .optionalString(caller.equals(system) ? "build-backend" : "backend")
+            : buildSystem;
+    String backendModule =
+        backendSettings
+            .optionalString(backendSettings.equals(buildSystem) ? "build-backend" : "backend")
             .orElse("setuptools")
             .replaceFirst("(?s)[.:].*", "");
-    List<String> ownCode = caller.strings("backend-path");
-    Set<String> tools =
-        system.strings("requires").stream()
-            .map(line -> DeclaredRequirement.parse(line).target().name())
+    List<String> backendPaths = backendSettings.strings("backend-path");
+    Set<String> buildRequirementNames =
+        buildSystem.strings("requires").stream()
+            .map(line -> DeclaredRequirement.parse(line).requiredPackage().name())
             .collect(Collectors.toSet());
-    BuildSimulationContext build =
+    BuildSimulationContext context =
         new BuildSimulationContext(
-            folder,
+            projectFiles,
             pyproject,
-            module,
-            tools,
+            backendModule,
+            buildRequirementNames,
             new PredictedWheelContents(),
-            new ProjectBuildScripts(folder));
-    Optional<Model> named =
-        BACKENDS.stream().filter(one -> one.modules().contains(module)).findFirst();
-    boolean unmodelled = named.isEmpty() || !ownCode.isEmpty();
-    if (unmodelled) {
-      build.plan().open();
-      ownCode.forEach(path -> build.code().add(ArchiveMemberPaths.join(path, module + ".py")));
-      ownCode.stream()
-          .map(path -> ArchiveMemberPaths.join(path, module))
-          .flatMap(path -> folder.files(path).stream())
-          .forEach(build.code()::add);
+            new ProjectBuildScripts(projectFiles));
+    Optional<KnownBackend> declaredBackend =
+        KNOWN_BACKENDS.stream()
+            .filter(candidate -> candidate.modules().contains(backendModule))
+            .findFirst();
+    boolean isCustomBackend = declaredBackend.isEmpty() || !backendPaths.isEmpty();
+    if (isCustomBackend) {
+      context.predictedContents().markIncomplete();
+      backendPaths.forEach(path ->
+          context
+              .buildScripts()
+              .addEntryScript(ArchiveMemberPaths.join(path, backendModule + ".py")));
+      backendPaths.stream()
+          .map(path -> ArchiveMemberPaths.join(path, backendModule))
+          .flatMap(path -> projectFiles.listFiles(path).stream())
+          .forEach(context.buildScripts()::addEntryScript);
     }
     // Another backend usually wraps the one that it requires.
-    Model model =
-        named
-            .or(() -> BACKENDS.stream().filter(one -> tools.contains(one.name())).findFirst())
+    KnownBackend backend =
+        declaredBackend
+            .or(() ->
+                KNOWN_BACKENDS.stream()
+                    .filter(candidate -> buildRequirementNames.contains(candidate.name()))
+                    .findFirst())
             .orElse(
-                new Model(FallbackBackendSimulator.NAME, Set.of(), new FallbackBackendSimulator()));
-    DeclaredProjectMetadata metadata = model.backend().read(build);
-    if (unmodelled) {
-      build.plan().compiled.assumeFromSources(folder);
+                new KnownBackend(
+                    FallbackBackendSimulator.BACKEND_NAME,
+                    Set.of(),
+                    new FallbackBackendSimulator()));
+    DeclaredProjectMetadata metadata = backend.simulator().simulate(context);
+    if (isCustomBackend) {
+      context.predictedContents().compileTargets.inferFromNativeSources(projectFiles);
       metadata =
-          DeclaredProjectMetadata.of(
+          DeclaredProjectMetadata.fromPyproject(
               pyproject,
               metadata
                   .withoutVersion()
-                  .plus(PartiallyKnownList.unknown(), PartiallyKnownList.unknown()));
+                  .withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.unknown()));
     }
     pyproject
         .flatten()
         .forEach((key, value) -> {
           if (value instanceof String path
-              && VERSION_KEY.matcher(String.join(".", key)).matches()) {
-            build.plan().versionFiles.add(ArchiveMemberPaths.normal(path));
+              && VERSION_FILE_KEY_PATTERN.matcher(String.join(".", key)).matches()) {
+            context.predictedContents().versionFiles.add(ArchiveMemberPaths.normalize(path));
           }
         });
-    readScm(build);
-    build.plan().widen(folder, build.plan()::isVersionFile);
-    build.plan().dropShadows();
-    GitAttributes attributes = new GitAttributes(folder);
-    build.plan().unpacked = build.plan().unpacked.or(attributes::isUnexported);
+    readSetuptoolsScmSettings(context);
+    context
+        .predictedContents()
+        .addOptionalPackageFiles(projectFiles, context.predictedContents()::isVersionFile);
+    context.predictedContents().removeShadowingFiles();
+    GitAttributes gitAttributes = new GitAttributes(projectFiles);
+    context.predictedContents().sdistOmissionFilter =
+        context.predictedContents().sdistOmissionFilter.or(gitAttributes::isExportIgnored);
     return new StaticallyAnalyzedProject(
-        folder.tree,
-        folder.release,
+        projectFiles.tree,
+        projectFiles.release,
         pyproject,
-        model.name(),
-        build.plan(),
+        backend.name(),
+        context.predictedContents(),
         metadata,
-        build.code(),
-        folder.read,
-        attributes);
+        context.buildScripts(),
+        projectFiles.requestedPaths,
+        gitAttributes);
   }
 
-  private static void readScm(BuildSimulationContext build) {
-    TomlTableReader tool = build.pyproject().tableAt("tool");
-    TomlTableReader scm =
-        tool.tableAt(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+  private static void readSetuptoolsScmSettings(BuildSimulationContext context) {
+    TomlTableReader toolTable = context.pyproject().tableAt("tool");
+    TomlTableReader scmSettings =
+        toolTable.tableAt(toolTable.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
     // This path starts at the root of the repository.
-    int depth =
-        scm.isString("root")
-            ? ArchiveMemberPaths.normal(scm.string("root")).split("\\.\\.", -1).length - 1
+    int depthBelowRoot =
+        scmSettings.isString("root")
+            ? ArchiveMemberPaths.normalize(scmSettings.string("root")).split("\\.\\.", -1).length
+                - 1
             : 0;
-    Optional<String> written =
-        scm.optionalString("write_to")
-            .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""));
-    PredictedWheelContents plan = build.plan();
-    written.ifPresent(plan.versionFiles::add);
-    if (build.tools().contains("setuptools-scm")) {
-      plan.addVersionTemplate(written, scm.optionalString("write_to_template"));
-      plan.addVersionTemplate(
-          scm.optionalString("version_file"), scm.optionalString("version_file_template"));
+    Optional<String> writeToPath =
+        scmSettings
+            .optionalString("write_to")
+            .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depthBelowRoot, 20) + "}", ""));
+    PredictedWheelContents predictedContents = context.predictedContents();
+    writeToPath.ifPresent(predictedContents.versionFiles::add);
+    if (context.buildRequirementNames().contains("setuptools-scm")) {
+      predictedContents.addVersionTemplate(
+          writeToPath, scmSettings.optionalString("write_to_template"));
+      predictedContents.addVersionTemplate(
+          scmSettings.optionalString("version_file"),
+          scmSettings.optionalString("version_file_template"));
     }
   }
 
   /// The same settings for other files.
-  public StaticallyAnalyzedProject withFiles(FileTree other) {
+  public StaticallyAnalyzedProject withFiles(FileTree newFiles) {
     return new StaticallyAnalyzedProject(
-        other, release, pyproject, backend, plan, metadata, code, read, attributes);
+        newFiles,
+        release,
+        pyproject,
+        backendName,
+        predictedContents,
+        metadata,
+        buildScripts,
+        settingsPaths,
+        gitAttributes);
   }
 
   /// Whether the settings state the release's name. False if code computes it.
-  public boolean declaresRelease() {
+  public boolean declaresReleaseName() {
     return metadata.name().filter(release::hasName).isPresent();
   }
 
-  public boolean uses(String... backends) {
-    return List.of(backends).contains(backend);
+  public boolean usesAnyBackend(String... backendNames) {
+    return List.of(backendNames).contains(backendName);
   }
 
   /// Whether a build may write setuptools' files, such as egg-info.
   public boolean mayUseSetuptools() {
-    return uses(SetuptoolsBackendSimulator.NAME, FallbackBackendSimulator.NAME);
+    return usesAnyBackend(
+        SetuptoolsBackendSimulator.BACKEND_NAME, FallbackBackendSimulator.BACKEND_NAME);
   }
 
   /// The build requirements by name.
-  public Stream<String> tools() {
+  public Stream<String> buildRequirementNames() {
     return pyproject.tableAt("build-system").strings("requires").stream()
-        .map(line -> DeclaredRequirement.parse(line).target().name());
+        .map(line -> DeclaredRequirement.parse(line).requiredPackage().name());
   }
 
   /// Whether the settings name a file as a licence.
-  public boolean isLicence(String path) {
-    TrackingProjectFileReader folder = new TrackingProjectFileReader(files, release);
+  public boolean isDeclaredLicenseFile(String path) {
+    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
     return Stream.of(pyproject.tableAt("project"), pyproject.tableAt("tool.setuptools"))
         .filter(table -> !table.isTable("license-files"))
         .flatMap(table -> table.stringOrStrings("license-files").stream().limit(100))
-        .anyMatch(pattern -> folder.pattern(pattern).matches(path));
+        .anyMatch(pattern -> projectFiles.compileGlob(pattern).matches(path));
   }
 }

@@ -20,84 +20,91 @@ import org.asaman.proof.tree.FileTree;
 /// A project's files, as a backend reads them. It notes which files were read, and limits the work
 /// that patterns can cause.
 final class TrackingProjectFileReader {
-  private static final long MOST_STEPS = 1_000_000_000;
+  private static final long MAX_STEPS = 1_000_000_000;
 
   final FileTree tree;
   final Release release;
-  final Set<String> read = new TreeSet<>();
-  private final Map<String, List<String>> children = new HashMap<>();
-  private long steps;
+  final Set<String> requestedPaths = new TreeSet<>();
+  private final Map<String, List<String>> directoryListingCache = new HashMap<>();
+  private long stepCount;
 
   TrackingProjectFileReader(FileTree tree, Release release) {
     this.tree = tree;
     this.release = release;
   }
 
-  void spend(long count) {
-    steps += count;
-    if (steps > MOST_STEPS) {
-      throw refused("", "has build settings that exceed the limit of work for their patterns");
+  void consumeSteps(long count) {
+    stepCount += count;
+    if (stepCount > MAX_STEPS) {
+      throw createBadSourceException(
+          "", "has build settings that exceed the limit of work for their patterns");
     }
   }
 
-  AsamanException refused(String path, String what) {
-    return AsamanException.badArchive("the source of " + release.displayName(), path, what);
+  AsamanException createBadSourceException(String path, String message) {
+    return AsamanException.badArchive("the source of " + release.displayName(), path, message);
   }
 
-  boolean has(String path) {
-    return tree.has(ArchiveMemberPaths.normal(path));
+  boolean hasFile(String path) {
+    return tree.hasFile(ArchiveMemberPaths.normalize(path));
   }
 
-  boolean hasFolder(String path) {
-    return tree.hasFolder(ArchiveMemberPaths.asFolder(path));
+  boolean hasDirectory(String path) {
+    return tree.hasDirectory(ArchiveMemberPaths.toDirectoryPath(path));
   }
 
   /// Empty if the file is missing.
-  String text(String path) {
-    String file = ArchiveMemberPaths.normal(path);
-    read.add(file);
-    if (tree.has(file) && tree.content(file).isEmpty()) {
-      throw refused(file, "exceeds the limit of 4 MiB for build settings");
+  String readText(String path) {
+    String normalizedPath = ArchiveMemberPaths.normalize(path);
+    requestedPaths.add(normalizedPath);
+    if (tree.hasFile(normalizedPath) && tree.readBytes(normalizedPath).isEmpty()) {
+      throw createBadSourceException(
+          normalizedPath, "exceeds the limit of 4 MiB for build settings");
     }
-    String text = tree.text(file);
-    spend(10_000 + 10L * text.length());
+    String text = tree.readText(normalizedPath);
+    consumeSteps(10_000 + 10L * text.length());
     return text;
   }
 
-  TomlTableReader toml(String path) {
-    return TomlTableReader.parse(path, text(path));
+  TomlTableReader readToml(String path) {
+    return TomlTableReader.parse(path, readText(path));
   }
 
   /// The file at a path, or all files below it.
-  List<String> files(String path) {
+  List<String> listFiles(String path) {
     List<String> files =
-        has(path)
-            ? List.of(ArchiveMemberPaths.normal(path))
-            : List.copyOf(tree.below(ArchiveMemberPaths.asFolder(path)));
-    spend(100L * files.size());
+        hasFile(path)
+            ? List.of(ArchiveMemberPaths.normalize(path))
+            : List.copyOf(tree.pathsUnder(ArchiveMemberPaths.toDirectoryPath(path)));
+    consumeSteps(100L * files.size());
     return files;
   }
 
   /// The paths of the files and folders directly in a folder.
-  List<String> children(String path) {
-    List<String> known = children.computeIfAbsent(ArchiveMemberPaths.asFolder(path), this::list);
-    spend(100L * known.size());
-    return known;
+  List<String> listChildren(String path) {
+    List<String> childPaths =
+        directoryListingCache.computeIfAbsent(
+            ArchiveMemberPaths.toDirectoryPath(path), this::computeChildren);
+    consumeSteps(100L * childPaths.size());
+    return childPaths;
   }
 
-  private List<String> list(String folder) {
-    NavigableSet<String> below = tree.below(folder);
+  private List<String> computeChildren(String directory) {
+    NavigableSet<String> descendants = tree.pathsUnder(directory);
     List<String> children = new ArrayList<>();
-    for (String next = below.ceiling(folder); next != null; ) {
-      int slash = next.indexOf('/', folder.length());
-      children.add(slash < 0 ? next : next.substring(0, slash));
-      next = slash < 0 ? below.higher(next) : below.ceiling(children.getLast() + "0");
+    for (String nextPath = descendants.ceiling(directory); nextPath != null; ) {
+      int slashIndex = nextPath.indexOf('/', directory.length());
+      children.add(slashIndex < 0 ? nextPath : nextPath.substring(0, slashIndex));
+      nextPath =
+          slashIndex < 0
+              ? descendants.higher(nextPath)
+              : descendants.ceiling(children.getLast() + "0");
     }
     return List.copyOf(children);
   }
 
-  BoundedGlobMatcher pattern(String text) {
-    return new BoundedGlobMatcher(List.of(ArchiveMemberPaths.normal(text).split("/")), this);
+  BoundedGlobMatcher compileGlob(String glob) {
+    return new BoundedGlobMatcher(List.of(ArchiveMemberPaths.normalize(glob).split("/")), this);
   }
 
   boolean matchesAny(Collection<String> patterns, String text) {
@@ -106,41 +113,43 @@ final class TrackingProjectFileReader {
 
   /// The files and folders that a pattern names.
   ///
-  /// @param hidden whether a wildcard matches a leading dot: in `pathlib`, but not in `glob`
-  Set<String> glob(String pattern, boolean hidden) {
-    Set<String> found = new TreeSet<>(Set.of(""));
-    for (String part : ArchiveMemberPaths.normal(pattern).split("/")) {
-      Set<String> next = new TreeSet<>();
-      Deque<String> rest = new ArrayDeque<>(found);
-      while (!rest.isEmpty()) {
-        String folder = rest.pop();
-        spend(100);
-        if (!BoundedGlobMatcher.isPattern(part)) {
-          Optional.of(ArchiveMemberPaths.join(folder, part))
-              .filter(path -> has(path) || hasFolder(path))
-              .ifPresent(next::add);
-        } else if (!part.equals("**") || next.add(folder)) {
-          children(folder).stream()
+  /// @param includeHidden whether a wildcard matches a leading dot: in `pathlib`, but not in `glob`
+  Set<String> glob(String pattern, boolean includeHidden) {
+    Set<String> matches = new TreeSet<>(Set.of(""));
+    for (String segment : ArchiveMemberPaths.normalize(pattern).split("/")) {
+      Set<String> nextMatches = new TreeSet<>();
+      Deque<String> pendingPaths = new ArrayDeque<>(matches);
+      while (!pendingPaths.isEmpty()) {
+        String directory = pendingPaths.pop();
+        consumeSteps(100);
+        if (!BoundedGlobMatcher.containsWildcard(segment)) {
+          Optional.of(ArchiveMemberPaths.join(directory, segment))
+              .filter(path -> hasFile(path) || hasDirectory(path))
+              .ifPresent(nextMatches::add);
+        } else if (!segment.equals("**") || nextMatches.add(directory)) {
+          listChildren(directory).stream()
               .filter(child ->
-                  hidden || part.startsWith(".") || !ArchiveMemberPaths.name(child).startsWith("."))
-              .filter(
-                  child -> BoundedGlobMatcher.fnmatch(part, ArchiveMemberPaths.name(child), this))
-              .forEach(part.equals("**") ? rest::add : next::add);
+                  includeHidden
+                      || segment.startsWith(".")
+                      || !ArchiveMemberPaths.fileName(child).startsWith("."))
+              .filter(child ->
+                  BoundedGlobMatcher.fnmatch(segment, ArchiveMemberPaths.fileName(child), this))
+              .forEach(segment.equals("**") ? pendingPaths::add : nextMatches::add);
         }
       }
 
-      found = next;
+      matches = nextMatches;
     }
-    return found;
+    return matches;
   }
 
-  List<String> globFiles(String pattern, boolean hidden) {
-    return glob(pattern, hidden).stream().filter(this::has).toList();
+  List<String> globFiles(String pattern, boolean includeHidden) {
+    return glob(pattern, includeHidden).stream().filter(this::hasFile).toList();
   }
 
   /// A path as seen from a folder that holds it.
-  static String inside(String folder, String path) {
-    String prefix = ArchiveMemberPaths.asFolder(folder);
+  static String relativize(String directory, String path) {
+    String prefix = ArchiveMemberPaths.toDirectoryPath(directory);
     return path.startsWith(prefix) ? path.substring(prefix.length()) : path;
   }
 }

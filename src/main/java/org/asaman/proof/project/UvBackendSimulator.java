@@ -8,33 +8,40 @@ import org.asaman.formats.toml.TomlTableReader;
 /// uv's backend installs its modules whole, and folders of data.
 final class UvBackendSimulator implements BuildBackendSimulator {
   @Override
-  public DeclaredProjectMetadata read(BuildSimulationContext build) {
-    TomlTableReader settings = build.pyproject().tableAt("tool.uv.build-backend");
-    boolean defaults = !settings.has("default-excludes") || settings.isTrue("default-excludes");
-    List<BoundedGlobMatcher> excluded =
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TomlTableReader settings = context.pyproject().tableAt("tool.uv.build-backend");
+    boolean usesDefaultExcludes =
+        !settings.has("default-excludes") || settings.isTrue("default-excludes");
+    List<BoundedGlobMatcher> excludeGlobs =
         Stream.of(
-                defaults ? List.of("__pycache__", "*.pyc", "*.pyo") : List.<String>of(),
+                usesDefaultExcludes ? List.of("__pycache__", "*.pyc", "*.pyo") : List.<String>of(),
                 settings.strings("wheel-exclude"),
                 settings.strings("source-exclude"))
             .flatMap(List::stream)
-            .map(text -> build.folder().pattern(text.startsWith("/") ? text : "**/" + text))
+            .map(pattern ->
+                context
+                    .projectFiles()
+                    .compileGlob(pattern.startsWith("/") ? pattern : "**/" + pattern))
             .toList();
-    Predicate<String> wanted = path -> excluded.stream().noneMatch(glob -> glob.covers(path));
-    String root = settings.optionalString("module-root").orElse("src");
+    Predicate<String> isIncluded =
+        path -> excludeGlobs.stream().noneMatch(glob -> glob.matchesPathOrAncestor(path));
+    String moduleRoot = settings.optionalString("module-root").orElse("src");
     List<String> modules =
         settings.has("module-name")
             ? settings.stringOrStrings("module-name")
             : List.of(
                 settings.isTrue("namespace")
-                    ? build.moduleName()
-                    : build.moduleName().replaceFirst("_stubs$", "-stubs"));
+                    ? context.moduleName()
+                    : context.moduleName().replaceFirst("_stubs$", "-stubs"));
     modules.stream()
         .map(name -> name.replace('.', '/'))
-        .forEach(path -> build.copy(root + "/" + path, path, wanted));
+        .forEach(path -> context.addFilesToWheel(moduleRoot + "/" + path, path, isIncluded));
     settings
         .tableAt("data")
         .toStringMap()
-        .forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
-    return DeclaredProjectMetadata.of(build.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+        .forEach((scheme, sourceDirectory) ->
+            context.addFilesToWheel(sourceDirectory, ".data/" + scheme, isIncluded));
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }
 }

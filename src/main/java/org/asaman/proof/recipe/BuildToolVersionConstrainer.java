@@ -14,29 +14,38 @@ import org.asaman.formats.requirements.Requirement;
 public final class BuildToolVersionConstrainer {
   private BuildToolVersionConstrainer() {}
 
-  public static SourcePackage constrain(
+  public static SourcePackage addBuildConstraints(
       SourcePackage source, PublishedWheelRebuilder.ToolSelection tools) {
-    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved
+    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolvedTools
         ? source.with(
             source
                 .installer()
-                .plus(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, resolved.pins()))
+                .plus(
+                    InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
+                    resolvedTools.pins()))
         : source;
   }
 
-  /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
-  static PublishedWheelRebuilder.ToolSelection added(
-      SourcePackage source, PublishedWheelRebuilder.ToolSelection tools, Set<String> allowed) {
+  /// What is installed beside the source's requirements: the user's tools, and those
+  /// `allowedToolNames`.
+  static PublishedWheelRebuilder.ToolSelection selectAdditionalTools(
+      SourcePackage source,
+      PublishedWheelRebuilder.ToolSelection tools,
+      Set<String> allowedToolNames) {
     return tools
             instanceof
-            PublishedWheelRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
+            PublishedWheelRebuilder.ToolSelection.Resolved(
+                List<String> lockedRequirements,
+                Instant cutoffTime)
         ? new PublishedWheelRebuilder.ToolSelection.Resolved(
             Stream.concat(
                     source.config().extraBuildRequires().stream(),
-                    pins.stream()
-                        .filter(pin -> allowed.contains(Requirement.parse(pin).name().value())))
+                    lockedRequirements.stream()
+                        .filter(requirement ->
+                            allowedToolNames.contains(
+                                Requirement.parse(requirement).name().value())))
                 .toList(),
-            asOf)
+            cutoffTime)
         : tools;
   }
 }

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /// The options of GCC that asaman takes from a published file or a recipe. They choose how the
 /// source is translated. None names a file, a plug-in or a symbol, or gives a macro a text.
 public final class GccOptionAllowlist {
-  private static final Pattern ALLOWED =
+  private static final Pattern ALLOWED_OPTION_PATTERN =
       Pattern.compile(
           String.join(
               "|",
@@ -25,6 +25,6 @@ public final class GccOptionAllowlist {
   private GccOptionAllowlist() {}
 
   public static boolean isAllowed(String option) {
-    return ALLOWED.matcher(option).matches();
+    return ALLOWED_OPTION_PATTERN.matcher(option).matches();
   }
 }

@@ -26,25 +26,26 @@ public record HermeticRebuildSettings(
     boolean strip,
     long epoch) {
   public HermeticRebuildSettings {
-    RebuildRecipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
+    RebuildRecipe.requireMatch(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
     switches.forEach(PackagePins::requireValidSwitch);
-    RebuildRecipe.check(platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM);
+    RebuildRecipe.requireMatch(
+        platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM_TAG_REGEX);
     if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("no wheel has that time");
     }
   }
 
-  public PinnedToolchain pinned() {
+  public PinnedToolchain parseToolchain() {
     return PinnedToolchain.parse(toolchain, packages);
   }
 
   public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds,
+      PublishedWheelRebuilder rebuilder,
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection tools)
       throws InterruptedException {
-    return builds
-        .withHermeticToolchain(pinned(), epoch)
+    return rebuilder
+        .withHermeticToolchain(parseToolchain(), epoch)
         .buildAndRepair(
             source.with(new PackagePins(List.of(), switches)),
             tools,
@@ -52,9 +53,9 @@ public record HermeticRebuildSettings(
   }
 
   /// The line of a report that shows what the source chose.
-  public String remark() {
+  public String describeToolchain() {
     return "was rebuilt with the packages of conda-forge that its source pins: "
-        + pinned().packages().stream()
+        + parseToolchain().packages().stream()
             .map(CondaPackage::displayName)
             .sorted()
             .collect(Collectors.joining(", "))

@@ -5,25 +5,32 @@ import java.util.Optional;
 
 /// How a wheel was rebuilt on this machine.
 ///
-/// @param backend what the published wheel says it was written by
+/// @param wheelGenerator what the published wheel says it was written by
 /// @param recipe the one that came nearest
-/// @param image the family of manylinux images whose compiler an unproven wheel names
+/// @param manylinuxImage the family of manylinux images whose compiler an unproven wheel names
 public record LocalRebuildSummary(
-    String backend,
+    String wheelGenerator,
     Optional<RebuildRecipe> recipe,
-    Optional<RebuiltWheelInfo> rebuilt,
-    Optional<String> image,
-    int tries,
-    Duration time,
+    Optional<RebuiltWheelInfo> rebuiltWheel,
+    Optional<String> manylinuxImage,
+    int attemptCount,
+    Duration duration,
     Optional<UsedRebuildInputs> inputs) {
   public LocalRebuildSummary(
-      String backend,
+      String wheelGenerator,
       Optional<RebuildRecipe> recipe,
-      Optional<RebuiltWheelInfo> rebuilt,
-      Optional<String> image,
-      int tries,
-      Duration time) {
-    this(backend, recipe, rebuilt, image, tries, time, Optional.empty());
+      Optional<RebuiltWheelInfo> rebuiltWheel,
+      Optional<String> manylinuxImage,
+      int attemptCount,
+      Duration duration) {
+    this(
+        wheelGenerator,
+        recipe,
+        rebuiltWheel,
+        manylinuxImage,
+        attemptCount,
+        duration,
+        Optional.empty());
   }
 
   public static final LocalRebuildSummary NONE =
@@ -31,10 +38,18 @@ public record LocalRebuildSummary(
           "", Optional.empty(), Optional.empty(), Optional.empty(), 0, Duration.ZERO);
 
   public LocalRebuildSummary withoutRecipe() {
-    return new LocalRebuildSummary(backend, Optional.empty(), Optional.empty(), image, tries, time);
+    return new LocalRebuildSummary(
+        wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
   }
 
-  public LocalRebuildSummary with(UsedRebuildInputs used) {
-    return new LocalRebuildSummary(backend, recipe, rebuilt, image, tries, time, Optional.of(used));
+  public LocalRebuildSummary withInputs(UsedRebuildInputs usedInputs) {
+    return new LocalRebuildSummary(
+        wheelGenerator,
+        recipe,
+        rebuiltWheel,
+        manylinuxImage,
+        attemptCount,
+        duration,
+        Optional.of(usedInputs));
   }
 }

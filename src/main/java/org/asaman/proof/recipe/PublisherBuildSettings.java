@@ -35,7 +35,7 @@ public record PublisherBuildSettings(
     List<String> options,
     @JsonInclude Optional<Long> sourceDateEpoch,
     String umask,
-    SourceFiles sourceFiles,
+    SourceFileAttributes sourceFiles,
     int zipSystem,
     boolean extensions,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> switches,
@@ -45,58 +45,61 @@ public record PublisherBuildSettings(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> folder) {
   /// Where publishers have the source in an image: cibuildwheel, and scripts for manylinux.
-  public static final List<String> FOLDERS = List.of("/project", "/io");
+  public static final List<String> COMMON_SOURCE_DIRECTORIES = List.of("/project", "/io");
 
-  public static final String STABLE_ABI = "--py-limited-api";
+  public static final String STABLE_ABI_OPTION = "--py-limited-api";
 
   /// What Python says of most files on Windows. No wheel may choose to lose an executable bit that
   /// way.
-  private static final int WINDOWS_MODE = 0666;
+  private static final int WINDOWS_FILE_MODE = 0666;
 
   /// What a search may have found out: no other option of `bdist_wheel` is handed on.
-  public static final String LANGUAGE = "(py|cp|pp)[0-9]{1,3}";
+  public static final String PYTHON_TAG_REGEX = "(py|cp|pp)[0-9]{1,3}";
 
-  private static final String OPTION = "--universal|--python-tag|--py-limited-api|" + LANGUAGE;
+  private static final String BDIST_WHEEL_OPTION_REGEX =
+      "--universal|--python-tag|--py-limited-api|" + PYTHON_TAG_REGEX;
 
-  public static final String PLATFORM =
+  public static final String PLATFORM_TAG_REGEX =
       "(manylinux(1|2010|2014|_\\d+_\\d+)|musllinux_\\d+_\\d+)_[a-z0-9_]+";
 
   /// The path of a module in a wheel.
-  public static final String MODULE = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
+  public static final String MODULE_PATH_REGEX = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
 
   public PublisherBuildSettings {
     options = List.copyOf(options);
     switches = List.copyOf(switches);
     mypyc = List.copyOf(mypyc);
-    mypyc.forEach(path -> RebuildRecipe.check(path, MODULE));
-    switches.forEach(name -> RebuildRecipe.check(name, PackagePins.SWITCH_REGEX));
-    options.forEach(option -> RebuildRecipe.check(option, OPTION));
+    mypyc.forEach(path -> RebuildRecipe.requireMatch(path, MODULE_PATH_REGEX));
+    switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
+    options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
     if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
       throw new IllegalArgumentException("no wheel has that time");
     }
-    RebuildRecipe.check(umask, "0[0-7]{2}");
-    folder.ifPresent(path -> RebuildRecipe.check(path, RebuildCompilerSettings.FOLDER));
-    platform.ifPresent(tag -> RebuildRecipe.check(tag, PLATFORM));
+    RebuildRecipe.requireMatch(umask, "0[0-7]{2}");
+    folder.ifPresent(
+        path -> RebuildRecipe.requireMatch(path, RebuildCompilerSettings.DIRECTORY_REGEX));
+    platform.ifPresent(tag -> RebuildRecipe.requireMatch(tag, PLATFORM_TAG_REGEX));
   }
 
   /// The build that asaman makes by itself.
-  public static PublisherBuildSettings canonical(long epoch) {
-    return plain(epoch, SourceFiles.PLAIN, Optional.of(epoch));
+  public static PublisherBuildSettings ofCanonicalBuild(long epoch) {
+    return createDefault(epoch, SourceFileAttributes.PLAIN, Optional.of(epoch));
   }
 
   /// The build that pip makes: the files keep the modes and times of the sdist.
-  public static PublisherBuildSettings ofInstaller() {
-    return plain(BuildSettings.DEFAULT_EPOCH, SourceFiles.FILTERED, Optional.empty());
+  public static PublisherBuildSettings ofPipBuild() {
+    return createDefault(
+        BuildSettings.DEFAULT_EPOCH, SourceFileAttributes.FILTERED, Optional.empty());
   }
 
-  private static PublisherBuildSettings plain(
-      long epoch, SourceFiles files, Optional<Long> canonicalTime) {
+  private static PublisherBuildSettings createDefault(
+      long epoch, SourceFileAttributes fileAttributes, Optional<Long> canonicalTime) {
     return new PublisherBuildSettings(
         FrontEnd.PEP517,
         List.of(),
         Optional.of(epoch),
         "022",
-        files,
+        fileAttributes,
         3,
         true,
         List.of(),
@@ -121,7 +124,7 @@ public record PublisherBuildSettings(
   }
 
   /// Which permission bits and times the source's files have when a wheel is built of them.
-  public enum SourceFiles {
+  public enum SourceFileAttributes {
     /// Those that the sdist states, without the right to write for others than the owner: so Python
     /// unpacks by its "data" filter.
     FILTERED,
@@ -139,41 +142,47 @@ public record PublisherBuildSettings(
 
   /// Builds in this way.
   ///
-  /// @param listing gives the source's files their modes and times
-  /// @param asOf the moment of the publisher's build
+  /// @param sdistListing gives the source's files their modes and times
+  /// @param publisherBuildTime the moment of the publisher's build
   public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds,
+      PublishedWheelRebuilder rebuilder,
       SourcePackage source,
-      SdistFileListing listing,
+      SdistFileListing sdistListing,
       PublishedWheelRebuilder.ToolSelection tools,
-      Optional<Instant> asOf,
-      Optional<RebuildCompilerSettings> compilation)
+      Optional<Instant> publisherBuildTime,
+      Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
-    BuildVariant variant = variant(source, listing);
-    PublishedWheelRebuilder.RebuiltWheel made =
-        compilation
-            .flatMap(RebuildCompilerSettings::pinned)
-            .map(builds::withToolchain)
-            .orElse(builds)
+    BuildVariant variant = createBuildVariant(source, sdistListing);
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        compilerSettings
+            .flatMap(RebuildCompilerSettings::parseToolchain)
+            .map(rebuilder::withToolchain)
+            .orElse(rebuilder)
             .build(
-                BuildToolVersionConstrainer.constrain(source, tools),
-                BuildToolVersionConstrainer.added(source, tools, neededTools(source)),
-                compilation.map(one -> one.applyTo(variant, source.cargo(), asOf)).orElse(variant));
-    return canonicalTime.map(time -> builds.canonicalize(source, made, time)).orElse(made);
+                BuildToolVersionConstrainer.addBuildConstraints(source, tools),
+                BuildToolVersionConstrainer.selectAdditionalTools(
+                    source, tools, impliedBuildTools(source)),
+                compilerSettings
+                    .map(settings -> settings.applyTo(variant, source.cargo(), publisherBuildTime))
+                    .orElse(variant));
+    return canonicalTime
+        .map(time -> rebuilder.canonicalize(source, rebuiltWheel, time))
+        .orElse(rebuiltWheel);
   }
 
   /// Refuses tools that neither the source nor this way of building needs.
-  public void check(
-      PublishedWheelRebuilder builds,
+  public void validateBuildTools(
+      PublishedWheelRebuilder rebuilder,
       SourcePackage source,
-      SdistFileListing listing,
+      SdistFileListing sdistListing,
       PublishedWheelRebuilder.ToolSelection.Exact tools)
       throws InterruptedException {
-    builds.checkUntrustedTools(source, tools, neededTools(source), variant(source, listing));
+    rebuilder.checkUntrustedTools(
+        source, tools, impliedBuildTools(source), createBuildVariant(source, sdistListing));
   }
 
   /// The tools that this way of building needs, even if the source does not name them.
-  private Set<String> neededTools(SourcePackage source) {
+  private Set<String> impliedBuildTools(SourcePackage source) {
     Set<String> tools = new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
     if (!mypyc.isEmpty()) {
       tools.add("mypy");
@@ -184,18 +193,18 @@ public record PublisherBuildSettings(
     return tools;
   }
 
-  private BuildVariant variant(SourcePackage source, SdistFileListing listing) {
+  private BuildVariant createBuildVariant(SourcePackage source, SdistFileListing sdistListing) {
     BuildVariant variant =
         BuildVariant.NONE
             .withUmask(umask)
-            .withRunnerOption("members", members(listing))
+            .withRunnerOption("members", collectModesAndTimestamps(sdistListing))
             .withRunnerOption("zip_system", zipSystem)
             .withRunnerOption("extensions", extensions)
             .withoutVariable("SOURCE_DATE_EPOCH");
     if (frontEnd == FrontEnd.BDIST_WHEEL) {
       variant = variant.withRunnerOption("bdist_wheel", options);
     }
-    if (options.contains(STABLE_ABI)) {
+    if (options.contains(STABLE_ABI_OPTION)) {
       variant =
           variant
               .withVariable("EXTENSION_HELPERS_PY_LIMITED_API", options.getLast())
@@ -206,8 +215,9 @@ public record PublisherBuildSettings(
     }
     if (!extensions) {
       // What build scripts commonly understand as the wish for no extension modules.
-      String name = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
-      variant = variant.withVariable("PURE", "1").withVariable(name + "_NO_EXTENSIONS", "1");
+      String variablePrefix = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
+      variant =
+          variant.withVariable("PURE", "1").withVariable(variablePrefix + "_NO_EXTENSIONS", "1");
     }
     for (String name : switches) {
       variant = variant.withVariable(name, "1");
@@ -224,131 +234,137 @@ public record PublisherBuildSettings(
                   "-ffile-prefix-map="
                       + PublishedWheelRebuilder.sourceFolder(source)
                       + "="
-                      + folder.orElse(FOLDERS.getFirst()));
+                      + folder.orElse(COMMON_SOURCE_DIRECTORIES.getFirst()));
     }
     return variant;
   }
 
   /// Permission bits and time of the source's files by path, where they are not the plain ones.
-  private SortedMap<String, List<Long>> members(SdistFileListing listing) {
-    SortedMap<String, List<Long>> members = new TreeMap<>();
-    if (sourceFiles != SourceFiles.PLAIN) {
-      listing
+  private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
+    SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
+    if (sourceFiles != SourceFileAttributes.PLAIN) {
+      sdistListing
           .files()
           .forEach((path, member) ->
               member
                   .mode()
                   .ifPresent(mode ->
-                      members.put(path, List.of((long) mode(mode), member.time().orElse(0L)))));
+                      attributesByPath.put(
+                          path, List.of((long) toExtractedMode(mode), member.time().orElse(0L)))));
     }
-    return members;
+    return attributesByPath;
   }
 
-  private int mode(int stated) {
+  private int toExtractedMode(int sdistMode) {
     return zipSystem == 0
-        ? WINDOWS_MODE | (stated & 0111)
-        : sourceFiles == SourceFiles.FILTERED ? stated & ~022 : stated;
+        ? WINDOWS_FILE_MODE | (sdistMode & 0111)
+        : sourceFiles == SourceFileAttributes.FILTERED ? sdistMode & ~022 : sdistMode;
   }
 
   /// As if `setup.py bdist_wheel` had been called.
-  public PublisherBuildSettings byBdistWheel(List<String> arguments) {
-    return changed(draft -> {
-      draft.frontEnd = FrontEnd.BDIST_WHEEL;
-      draft.options = arguments;
+  public PublisherBuildSettings withBdistWheel(List<String> arguments) {
+    return copyWith(copy -> {
+      copy.frontEnd = FrontEnd.BDIST_WHEEL;
+      copy.options = arguments;
     });
   }
 
   /// As if mypyc had compiled these modules of the wheel.
   public PublisherBuildSettings withMypyc(List<String> modules) {
-    return changed(draft -> {
-      draft.extensions = true;
-      draft.mypyc = modules;
+    return copyWith(copy -> {
+      copy.extensions = true;
+      copy.mypyc = modules;
     });
   }
 
-  public PublisherBuildSettings in(String other) {
-    return changed(draft -> draft.folder = Optional.of(other));
+  public PublisherBuildSettings withSourceDirectory(String directory) {
+    return copyWith(copy -> copy.sourceDirectory = Optional.of(directory));
   }
 
-  public PublisherBuildSettings withoutEpoch() {
-    return changed(draft -> draft.epoch = Optional.empty());
+  public PublisherBuildSettings withoutSourceDateEpoch() {
+    return copyWith(copy -> copy.epoch = Optional.empty());
   }
 
   /// Zip archives have even seconds alone.
-  public PublisherBuildSettings oneSecondLater() {
-    return changed(draft -> draft.epoch = sourceDateEpoch.map(time -> time + 1));
+  public PublisherBuildSettings withEpochOneSecondLater() {
+    return copyWith(copy -> copy.epoch = sourceDateEpoch.map(time -> time + 1));
   }
 
   /// As if the wheel had been left as it was built.
   public PublisherBuildSettings withoutRepair() {
-    return changed(draft -> draft.platform = Optional.empty());
+    return copyWith(copy -> copy.platform = Optional.empty());
   }
 
-  public PublisherBuildSettings withModes(String mask, SourceFiles files) {
-    return changed(draft -> {
-      draft.umask = mask;
-      draft.sourceFiles = files;
+  public PublisherBuildSettings withFileModes(
+      String newUmask, SourceFileAttributes fileAttributes) {
+    return copyWith(copy -> {
+      copy.umask = newUmask;
+      copy.sourceFiles = fileAttributes;
     });
   }
 
   /// As if the package had no extension modules, or as if they had been asked for by these
   /// variables.
-  public PublisherBuildSettings withExtensions(boolean built, List<String> asked) {
-    return changed(draft -> {
-      draft.extensions = built;
-      draft.switches = asked;
+  public PublisherBuildSettings withExtensions(
+      boolean buildExtensions, List<String> enablingVariables) {
+    return copyWith(copy -> {
+      copy.extensions = buildExtensions;
+      copy.switches = enablingVariables;
     });
   }
 
   /// The same build as pip or uv would start it. The time stays, as honest builds write it into
   /// files, and so do the steps after the build.
-  public PublisherBuildSettings asInstaller() {
-    return changed(draft -> {
-      draft.frontEnd = FrontEnd.PEP517;
-      draft.options = List.of();
-      draft.umask = "022";
-      draft.sourceFiles = SourceFiles.FILTERED;
-      draft.zipSystem = 3;
-      draft.extensions = true;
-      draft.switches = List.of();
-      draft.mypyc = List.of();
+  public PublisherBuildSettings withInstallerDefaults() {
+    return copyWith(copy -> {
+      copy.frontEnd = FrontEnd.PEP517;
+      copy.options = List.of();
+      copy.umask = "022";
+      copy.sourceFiles = SourceFileAttributes.FILTERED;
+      copy.zipSystem = 3;
+      copy.extensions = true;
+      copy.switches = List.of();
+      copy.mypyc = List.of();
     });
   }
 
   /// Whether it asks for other extension modules than an installer gets.
-  public boolean choosesModules() {
-    return !extensions || !switches.isEmpty() || !mypyc.isEmpty() || options.contains(STABLE_ABI);
+  public boolean customizesExtensionModules() {
+    return !extensions
+        || !switches.isEmpty()
+        || !mypyc.isEmpty()
+        || options.contains(STABLE_ABI_OPTION);
   }
 
-  private PublisherBuildSettings changed(Consumer<Draft> change) {
-    Draft draft = new Draft();
-    change.accept(draft);
+  private PublisherBuildSettings copyWith(Consumer<MutableCopy> modifier) {
+    MutableCopy copy = new MutableCopy();
+    modifier.accept(copy);
     return new PublisherBuildSettings(
-        draft.frontEnd,
-        draft.options,
-        draft.epoch,
-        draft.umask,
-        draft.sourceFiles,
-        draft.zipSystem,
-        draft.extensions,
-        draft.switches,
-        draft.mypyc,
-        draft.platform,
+        copy.frontEnd,
+        copy.options,
+        copy.epoch,
+        copy.umask,
+        copy.sourceFiles,
+        copy.zipSystem,
+        copy.extensions,
+        copy.switches,
+        copy.mypyc,
+        copy.platform,
         canonicalTime,
-        draft.folder);
+        copy.sourceDirectory);
   }
 
-  private final class Draft {
+  private final class MutableCopy {
     FrontEnd frontEnd = frontEnd();
     List<String> options = options();
     Optional<Long> epoch = sourceDateEpoch();
     String umask = umask();
-    SourceFiles sourceFiles = sourceFiles();
+    SourceFileAttributes sourceFiles = sourceFiles();
     int zipSystem = zipSystem();
     boolean extensions = extensions();
     List<String> switches = switches();
     List<String> mypyc = mypyc();
     Optional<String> platform = platform();
-    Optional<String> folder = folder();
+    Optional<String> sourceDirectory = folder();
   }
 }

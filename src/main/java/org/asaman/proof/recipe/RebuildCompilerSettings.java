@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
 /// recipe, so each is checked.
 ///
-/// @param toolchain as `--toolchain` takes it, or [#OF_IMAGE]
+/// @param toolchain as `--toolchain` takes it, or [#IMAGE_TOOLCHAIN]
 /// @param packages of the toolchain, with their hashes
 /// @param source the folder that the code names for its source
 /// @param headers the same for Python's headers
@@ -45,9 +45,9 @@ public record RebuildCompilerSettings(
     Optional<String> python,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<List<String>> linked,
-    @JsonSetter(nulls = Nulls.AS_EMPTY) List<Adjustment> adjustments) {
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<CompilerAdjustment> adjustments) {
   /// What only some rebuilds need.
-  public enum Adjustment {
+  public enum CompilerAdjustment {
     /// Cargo gets an explicit target, which changes the order of functions.
     CARGO_TARGET,
     /// The start-up code keeps its data where Red Hat's GCC does.
@@ -69,108 +69,122 @@ public record RebuildCompilerSettings(
   }
 
   /// A folder only becomes text, in `__FILE__` and debug information. asaman does not open it.
-  public static final String FOLDER = "/[\\w./+-]{1,200}";
+  public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
 
   /// Stands for the compilers of `--root`, with the options of its Python.
-  public static final String OF_IMAGE = "image";
+  public static final String IMAGE_TOOLCHAIN = "image";
 
   public RebuildCompilerSettings {
-    if (!toolchain.equals(OF_IMAGE)
+    if (!toolchain.equals(IMAGE_TOOLCHAIN)
         && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
       throw new IllegalArgumentException("only the source's own lock may pin a Python");
     }
     checkouts = List.copyOf(checkouts);
-    checkouts.forEach(folder -> RebuildRecipe.check(folder, FOLDER));
+    checkouts.forEach(directory -> RebuildRecipe.requireMatch(directory, DIRECTORY_REGEX));
     options = List.copyOf(options);
     crateVersions = List.copyOf(crateVersions);
-    crateVersions.forEach(crate -> RebuildRecipe.check(crate, RegistryCrate.FOLDER_REGEX));
+    crateVersions.forEach(crate -> RebuildRecipe.requireMatch(crate, RegistryCrate.FOLDER_REGEX));
     adjustments = List.copyOf(adjustments);
     linked = linked.stream().map(List::copyOf).toList();
-    linked.forEach(files -> files.forEach(file -> RebuildRecipe.check(file, "\\w[\\w.+-]{0,79}")));
+    linked.forEach(
+        files -> files.forEach(file -> RebuildRecipe.requireMatch(file, "\\w[\\w.+-]{0,79}")));
     if (!options.stream().allMatch(GccOptionAllowlist::isAllowed)) {
       throw new IllegalArgumentException("a compiler option is not allowed");
     }
     Stream.of(source, headers, crates)
         .flatMap(Optional::stream)
-        .forEach(folder -> RebuildRecipe.check(folder, FOLDER));
-    python.ifPresent(version -> RebuildRecipe.check(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
+        .forEach(directory -> RebuildRecipe.requireMatch(directory, DIRECTORY_REGEX));
+    python.ifPresent(version -> RebuildRecipe.requireMatch(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
   }
 
-  public Optional<PinnedToolchain> pinned() {
-    return toolchain.equals(OF_IMAGE)
+  public Optional<PinnedToolchain> parseToolchain() {
+    return toolchain.equals(IMAGE_TOOLCHAIN)
         ? Optional.empty()
         : Optional.of(PinnedToolchain.parse(toolchain, packages));
   }
 
-  public RebuildCompilerSettings with(Adjustment more) {
-    return with(
-        crateVersions, linked, Stream.concat(adjustments.stream(), Stream.of(more)).toList());
+  public RebuildCompilerSettings withAdjustment(CompilerAdjustment adjustment) {
+    return copyWith(
+        crateVersions, linked, Stream.concat(adjustments.stream(), Stream.of(adjustment)).toList());
   }
 
-  public RebuildCompilerSettings linking(List<List<String>> order) {
-    return with(crateVersions, order, adjustments);
+  public RebuildCompilerSettings withLinkOrder(List<List<String>> linkOrder) {
+    return copyWith(crateVersions, linkOrder, adjustments);
   }
 
   /// Lists the crates that a build has chosen, so that the next one takes the same.
-  public RebuildCompilerSettings withCratesOf(
-      PublishedWheelRebuilder.RebuiltWheel made, CargoFilePaths cargo) {
-    return cargo.lacksLock()
-        ? with(
-            made.crates().stream()
+  public RebuildCompilerSettings withCrateVersionsOf(
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, CargoFilePaths cargoFiles) {
+    return cargoFiles.lacksLock()
+        ? copyWith(
+            rebuiltWheel.crates().stream()
                 .map(RegistryCrate::parse)
                 .map(RegistryCrate::folderName)
-                .filter(one -> one.matches(RegistryCrate.FOLDER_REGEX))
+                .filter(crateDirectory -> crateDirectory.matches(RegistryCrate.FOLDER_REGEX))
                 .toList(),
             linked,
             adjustments)
         : this;
   }
 
-  private RebuildCompilerSettings with(
-      List<String> versions, List<List<String>> order, List<Adjustment> all) {
+  private RebuildCompilerSettings copyWith(
+      List<String> newCrateVersions,
+      List<List<String>> linkOrder,
+      List<CompilerAdjustment> newAdjustments) {
     return new RebuildCompilerSettings(
-        toolchain, packages, options, source, headers, crates, checkouts, versions, python, order,
-        all);
+        toolchain,
+        packages,
+        options,
+        source,
+        headers,
+        crates,
+        checkouts,
+        newCrateVersions,
+        python,
+        linkOrder,
+        newAdjustments);
   }
 
   /// Adds the compiler's settings to a build.
   ///
-  /// @param asOf the moment of the publisher's build
-  public BuildVariant applyTo(BuildVariant plain, CargoFilePaths cargo, Optional<Instant> asOf) {
+  /// @param publisherBuildTime the moment of the publisher's build
+  public BuildVariant applyTo(
+      BuildVariant baseVariant, CargoFilePaths cargoFiles, Optional<Instant> publisherBuildTime) {
     BuildVariant variant =
-        cargo.lacksLock()
-            ? plain.withCrateConstraints(new CrateVersionConstraints(crateVersions, asOf))
-            : plain;
-    Map<String, String> facts = new TreeMap<>();
+        cargoFiles.lacksLock()
+            ? baseVariant.withCrateConstraints(
+                new CrateVersionConstraints(crateVersions, publisherBuildTime))
+            : baseVariant;
+    Map<String, String> compilerProperties = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
-        .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
-    if (adjustments.contains(Adjustment.SYSTEM_LIBRARIES)) {
-      facts.put("libraries", "system");
+        .forEach((name, value) -> value.ifPresent(text -> compilerProperties.put(name, text)));
+    if (adjustments.contains(CompilerAdjustment.SYSTEM_LIBRARIES)) {
+      compilerProperties.put("libraries", "system");
     }
-    if (adjustments.contains(Adjustment.RED_HAT_START_UP)) {
-      facts.put("start_up", "Red Hat");
+    if (adjustments.contains(CompilerAdjustment.RED_HAT_START_UP)) {
+      compilerProperties.put("start_up", "Red Hat");
     }
-    if (adjustments.contains(Adjustment.PLAIN_HELPERS)) {
-      facts.put("helpers", "plain");
+    if (adjustments.contains(CompilerAdjustment.PLAIN_HELPERS)) {
+      compilerProperties.put("helpers", "plain");
     }
-    if (adjustments.contains(Adjustment.PADDED_START_UP)) {
-      facts.put("padding", "5");
+    if (adjustments.contains(CompilerAdjustment.PADDED_START_UP)) {
+      compilerProperties.put("padding", "5");
     }
-    if (adjustments.contains(Adjustment.LONG_START_UP)) {
-      facts.put("padding", "9");
+    if (adjustments.contains(CompilerAdjustment.LONG_START_UP)) {
+      compilerProperties.put("padding", "9");
     }
-    if (toolchain.equals(OF_IMAGE)) {
-      facts.put("image", "yes");
+    if (toolchain.equals(IMAGE_TOOLCHAIN)) {
+      compilerProperties.put("image", "yes");
     }
     if (!checkouts.isEmpty()) {
-      facts.put("checkouts", String.join(" ", checkouts));
+      compilerProperties.put("checkouts", String.join(" ", checkouts));
     }
     if (!linked.isEmpty()) {
-      facts.put(
+      compilerProperties.put(
           "linked",
           linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
-    return (adjustments.contains(Adjustment.CARGO_TARGET)
+    return (adjustments.contains(CompilerAdjustment.CARGO_TARGET)
             ? variant.withVariable(
                 "CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
             : variant)
@@ -183,6 +197,6 @@ public record RebuildCompilerSettings(
                 "link_options",
                 options.stream().filter("-pthread"::equals).toList(),
                 "facts",
-                facts));
+                compilerProperties));
   }
 }

@@ -43,109 +43,109 @@ import tools.jackson.databind.node.ObjectNode;
 public record RebuildRecipe(
     String name,
     String version,
-    ListedFile wheel,
-    ListedFile sdist,
+    PublishedFile wheel,
+    PublishedFile sdist,
     String python,
     Optional<Instant> asOf,
-    List<Tool> tools,
+    List<BuildTool> tools,
     Optional<String> root,
     @JsonUnwrapped PublisherBuildSettings imitation,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RebuildCompilerSettings> compilation,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HermeticRebuildSettings> hermetic) {
-  public static final String SUFFIX = ".recipe.json";
+  public static final String FILE_SUFFIX = ".recipe.json";
 
   private static final String SCHEMA = "asaman/recipe/1";
-  private static final long LIMIT = 16L << 20;
-  private static final JsonMapper JSON =
+  private static final long MAX_FILE_BYTES = 16L << 20;
+  private static final JsonMapper JSON_MAPPER =
       BuildRecord.newMapperBuilder().disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY).build();
 
   public RebuildRecipe {
     ProjectName _ = ProjectName.of(name);
     Version _ = Version.parse(version);
     WheelName _ = WheelName.parse(wheel.filename);
-    check(python, "\\d+\\.\\d+(\\.\\d+)?\\S*");
-    root.ifPresent(digest -> check(digest, "[0-9a-f]{64}/[0-9]+"));
+    requireMatch(python, "\\d+\\.\\d+(\\.\\d+)?\\S*");
+    root.ifPresent(digest -> requireMatch(digest, "[0-9a-f]{64}/[0-9]+"));
     tools = List.copyOf(tools);
   }
 
   /// A file of the index; its SHA-256 decides, its address is where it was.
-  public record ListedFile(String filename, String sha256, Optional<URI> url) {
-    public ListedFile {
+  public record PublishedFile(String filename, String sha256, Optional<URI> url) {
+    public PublishedFile {
       if (!DistributionFile.isValidFileName(filename)) {
         throw new IllegalArgumentException("'" + filename + "' is not a file name");
       }
-      check(sha256, "[0-9a-f]{64}");
+      requireMatch(sha256, "[0-9a-f]{64}");
     }
   }
 
   /// An installed build requirement.
-  public record Tool(String name, String version, String filename, String sha256) {
-    public Tool {
+  public record BuildTool(String name, String version, String filename, String sha256) {
+    public BuildTool {
       ProjectName _ = ProjectName.of(name);
       Version _ = Version.parse(version);
-      check(sha256, "[0-9a-f]{64}");
+      requireMatch(sha256, "[0-9a-f]{64}");
     }
 
-    public static Tool of(BuildToolWheel wheel) {
-      return new Tool(
+    public static BuildTool of(BuildToolWheel wheel) {
+      return new BuildTool(
           wheel.name().toString(),
           wheel.version().toString(),
           wheel.fileName(),
           wheel.digest().hash());
     }
 
-    public String requirement() {
+    public String toRequirementString() {
       return name + "==" + version;
     }
 
-    public PinnedBuildRequirement pin() {
+    public PinnedBuildRequirement toPinnedRequirement() {
       List<Hash> hashes = List.of(Hash.sha256(sha256));
       return new PinnedBuildRequirement(ProjectName.of(name), Version.parse(version), hashes);
     }
   }
 
-  static void check(String text, String pattern) {
+  static void requireMatch(String text, String pattern) {
     if (!text.matches(pattern)) {
       throw new IllegalArgumentException("'" + text + "' cannot be");
     }
   }
 
   /// The language's version, such as `3.11`.
-  public String pythonMinor() {
+  public String pythonMinorVersion() {
     return python.replaceFirst("^(\\d+\\.\\d+).*", "$1");
   }
 
   /// The packages of conda-forge that it builds with.
   public Optional<PinnedToolchain> toolchain() {
     return hermetic
-        .map(HermeticRebuildSettings::pinned)
-        .or(() -> compilation.flatMap(RebuildCompilerSettings::pinned));
+        .map(HermeticRebuildSettings::parseToolchain)
+        .or(() -> compilation.flatMap(RebuildCompilerSettings::parseToolchain));
   }
 
-  public JsonNode json() {
-    return JSON.valueToTree(this);
+  public JsonNode toJson() {
+    return JSON_MAPPER.valueToTree(this);
   }
 
   /// What a recipe's file holds.
-  public String text() {
-    ObjectNode document = JSON.createObjectNode().put("schema", SCHEMA);
-    document.setAll((ObjectNode) json());
-    return JSON.writeValueAsString(document) + "\n";
+  public String toFileContent() {
+    ObjectNode document = JSON_MAPPER.createObjectNode().put("schema", SCHEMA);
+    document.setAll((ObjectNode) toJson());
+    return JSON_MAPPER.writeValueAsString(document) + "\n";
   }
 
-  /// Reads what [#json] gives.
-  public static RebuildRecipe of(JsonNode json) {
-    return JSON.treeToValue(json, RebuildRecipe.class);
+  /// Reads what [#toJson] gives.
+  public static RebuildRecipe fromJson(JsonNode json) {
+    return JSON_MAPPER.treeToValue(json, RebuildRecipe.class);
   }
 
   public static RebuildRecipe read(Path file) {
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(file, "is not a recipe");
       }
-      JsonNode json = JSON.readTree(Files.readString(file));
+      JsonNode json = JSON_MAPPER.readTree(Files.readString(file));
       if (json.path("schema").asString("").equals(SCHEMA)) {
-        return of(json);
+        return fromJson(json);
       }
     } catch (JacksonException _) {
       // It is no recipe either.
@@ -157,13 +157,23 @@ public record RebuildRecipe(
   }
 
   /// The same build, for another wheel of the release.
-  public RebuildRecipe withWheel(ListedFile other) {
+  public RebuildRecipe withWheel(PublishedFile newWheel) {
     return new RebuildRecipe(
-        name, version, other, sdist, python, asOf, tools, root, imitation, compilation, hermetic);
+        name,
+        version,
+        newWheel,
+        sdist,
+        python,
+        asOf,
+        tools,
+        root,
+        imitation,
+        compilation,
+        hermetic);
   }
 
   /// The same build with another compiler. auditwheel must not rewrite what the proof reads.
-  public RebuildRecipe with(RebuildCompilerSettings other) {
+  public RebuildRecipe withCompilerSettings(RebuildCompilerSettings compilerSettings) {
     return new RebuildRecipe(
         name,
         version,
@@ -174,36 +184,37 @@ public record RebuildRecipe(
         tools,
         root,
         imitation.withoutRepair(),
-        Optional.of(other),
+        Optional.of(compilerSettings),
         hermetic);
   }
 
   /// Builds a source in this way, with these tools.
   public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds,
+      PublishedWheelRebuilder rebuilder,
       SourcePackage source,
       SdistFileListing listing,
-      PublishedWheelRebuilder.ToolSelection with)
+      PublishedWheelRebuilder.ToolSelection toolSelection)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic
             .get()
             .build(
-                builds,
-                BuildToolVersionConstrainer.constrain(source, with),
-                BuildToolVersionConstrainer.added(source, with, Set.of()))
-        : imitation.build(builds, source, listing, with, asOf, compilation);
+                rebuilder,
+                BuildToolVersionConstrainer.addBuildConstraints(source, toolSelection),
+                BuildToolVersionConstrainer.selectAdditionalTools(source, toolSelection, Set.of()))
+        : imitation.build(rebuilder, source, listing, toolSelection, asOf, compilation);
   }
 
-  /// Its own tools; `from` names the recipe in messages.
-  public PublishedWheelRebuilder.ToolSelection.Exact exactTools(Path from) {
+  /// Its own tools; `recipeFile` names the recipe in messages.
+  public PublishedWheelRebuilder.ToolSelection.Exact toExactToolSelection(Path recipeFile) {
     return new PublishedWheelRebuilder.ToolSelection.Exact(
-        tools.stream().map(Tool::pin).toList(), from);
+        tools.stream().map(BuildTool::toPinnedRequirement).toList(), recipeFile);
   }
 
   /// The versions of its tools, for a build that may need others too.
-  public PublishedWheelRebuilder.ToolSelection.Resolved versions(Instant unlessDated) {
+  public PublishedWheelRebuilder.ToolSelection.Resolved toVersionPinnedToolSelection(
+      Instant defaultCutoff) {
     return new PublishedWheelRebuilder.ToolSelection.Resolved(
-        tools.stream().map(Tool::requirement).toList(), asOf.orElse(unlessDated));
+        tools.stream().map(BuildTool::toRequirementString).toList(), asOf.orElse(defaultCutoff));
   }
 }

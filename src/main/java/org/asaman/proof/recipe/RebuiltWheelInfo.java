@@ -19,12 +19,12 @@ public record RebuiltWheelInfo(
     List<String> crates,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<BuildRecord.Graft> libraries) {
-  public static RebuiltWheelInfo of(PublishedWheelRebuilder.RebuiltWheel made) {
+  public static RebuiltWheelInfo of(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
     return new RebuiltWheelInfo(
-        made.fileName(),
-        made.digest().hash(),
-        made.actionDigest().hash(),
-        made.crates(),
-        made.libraries());
+        rebuiltWheel.fileName(),
+        rebuiltWheel.digest().hash(),
+        rebuiltWheel.actionDigest().hash(),
+        rebuiltWheel.crates(),
+        rebuiltWheel.libraries());
   }
 }

@@ -13,18 +13,19 @@ import org.asaman.formats.buildrecord.BuildRecord;
 ///   wheel's own
 /// @param sdist what a published wheel was compared with
 public record UsedRebuildInputs(
-    Kind kind,
+    LockCoverage kind,
     String file,
     List<String> options,
     Optional<BuildRecord> rebuilt,
-    Optional<RebuildRecipe.ListedFile> sdist) {
+    Optional<RebuildRecipe.PublishedFile> sdist) {
   /// For a wheel that the user did not build.
-  public static UsedRebuildInputs ofPublished(Kind kind, Optional<RebuildRecipe.ListedFile> sdist) {
+  public static UsedRebuildInputs forPublishedWheel(
+      LockCoverage kind, Optional<RebuildRecipe.PublishedFile> sdist) {
     return new UsedRebuildInputs(kind, "", List.of(), Optional.empty(), sdist);
   }
 
   /// How much the user's files say of the wheel.
-  public enum Kind {
+  public enum LockCoverage {
     /// asaman's lock has it.
     LOCK,
     /// The user's lock has its source, and the record chooses among the tools that the source

@@ -18,10 +18,11 @@ import org.asaman.proof.tree.WheelFileTree;
 public final class ArchiveMemberFindingFactory {
   private ArchiveMemberFindingFactory() {}
 
-  /// `executable` says whether the published file is.
-  public static VerificationFinding executableBit(String path, boolean executable) {
-    List<String> lines =
-        executable
+  /// `isPublishedExecutable` says whether the published file is.
+  public static VerificationFinding createExecutableBitFinding(
+      String path, boolean isPublishedExecutable) {
+    List<String> diffLines =
+        isPublishedExecutable
             ? List.of("-executable", "+not executable")
             : List.of("-not executable", "+executable");
     return new VerificationFinding(
@@ -30,54 +31,64 @@ public final class ArchiveMemberFindingFactory {
             true,
             true,
             List.of(
-                new ArchiveDifference(path, ArchiveDifference.Kind.MEMBER, "mode", "", "", lines)))
+                new ArchiveDifference(
+                    path, ArchiveDifference.Kind.MEMBER, "mode", "", "", diffLines)))
         .asNote();
   }
 
   /// A folder that adds a top-level package is no note, at whatever depth it is empty: Python
   /// imports that package.
   ///
-  /// @param isExpected whether the source gives a top-level folder too
-  public static VerificationFinding emptyFolder(
-      String folder, boolean added, Predicate<String> isExpected) {
+  /// @param isExpectedDirectory whether the source gives a top-level folder too
+  public static VerificationFinding createEmptyDirectoryFinding(
+      String directory, boolean isAdded, Predicate<String> isExpectedDirectory) {
     VerificationFinding finding =
-        new VerificationFinding(FindingType.EMPTY_FOLDER, folder, added, !added, List.of());
-    String top =
-        ArchiveMemberPaths.top(
-            folder.replaceFirst(
+        new VerificationFinding(FindingType.EMPTY_FOLDER, directory, isAdded, !isAdded, List.of());
+    String topLevelDirectory =
+        ArchiveMemberPaths.topLevelDirectory(
+            directory.replaceFirst(
                 "^[^/]+\\.data/(purelib|platlib|scripts|data/bin|data/.*?(site|dist)-packages)/",
                 ""));
-    return added && top.matches("[^.]+/") && !isExpected.test(top) ? finding : finding.asNote();
+    return isAdded
+            && topLevelDirectory.matches("[^.]+/")
+            && !isExpectedDirectory.test(topLevelDirectory)
+        ? finding
+        : finding.asNote();
   }
 
   /// A finding for each [WheelInstallPathCollision], the worst first. With equal bytes it is a
   /// note. It names the later member, so a decision holds for one order.
-  public static List<VerificationFinding> sharedDestinations(WheelFileTree wheel) {
-    return WheelInstallPathCollision.in(wheel).stream()
-        .map(clash -> sharedDestination(wheel, clash))
+  public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
+    return WheelInstallPathCollision.findAll(wheel).stream()
+        .map(collision -> createCollisionFinding(wheel, collision))
         .sorted(VerificationFinding.WORST_FIRST)
         .toList();
   }
 
-  private static VerificationFinding sharedDestination(
-      WheelFileTree wheel, WheelInstallPathCollision clash) {
-    FileContentFingerprint earlier = wheel.fingerprint(clash.earlier());
+  private static VerificationFinding createCollisionFinding(
+      WheelFileTree wheel, WheelInstallPathCollision collision) {
+    FileContentFingerprint earlierFingerprint = wheel.fingerprint(collision.earlierMember());
     VerificationFinding finding =
-        VerificationFinding.of(FindingType.SHARED_DESTINATION, clash.later())
-            .naming(new FindingHeadlineDetail.SourceFile(FindingCollector.shown(clash.earlier())));
-    boolean equal = earlier.equals(wheel.fingerprint(clash.later()));
-    return FindingCollector.identify(
-        equal ? finding.asNote() : finding, wheel, clash.later(), Optional.of(earlier));
+        VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
+            .withHeadlineDetail(
+                new FindingHeadlineDetail.SourceFile(
+                    FindingCollector.sanitizeDetail(collision.earlierMember())));
+    boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
+    return FindingCollector.attachFingerprint(
+        hasSameContent ? finding.asNote() : finding,
+        wheel,
+        collision.laterMember(),
+        Optional.of(earlierFingerprint));
   }
 
   /// Whether a script or program can be started, and its source cannot.
-  public static boolean becameExecutable(PublishedAndExpectedFileTrees sides, String path) {
-    return sides.found.has(path)
-        && sides.expected.has(path)
-        && sides.found.isExecutable(path)
-        && !sides.expected.isExecutable(path)
-        && sides.isInstalled(path)
+  public static boolean becameExecutable(PublishedAndExpectedFileTrees trees, String path) {
+    return trees.published.hasFile(path)
+        && trees.expected.hasFile(path)
+        && trees.published.isExecutable(path)
+        && !trees.expected.isExecutable(path)
+        && trees.isInstalled(path)
         && !path.startsWith(".data/scripts/")
-        && FileContentClassifier.isProgram(sides.found.head(path, 4));
+        && FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4));
   }
 }

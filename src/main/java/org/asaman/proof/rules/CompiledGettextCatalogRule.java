@@ -20,163 +20,171 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares a compiled gettext catalog (`.mo`) with its source (`.po`).
 final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
-  private static final int MAGIC = 0x950412de;
-  private static final int HEADER = 28;
-  private static final Pattern LINE =
+  private static final int MO_MAGIC_NUMBER = 0x950412de;
+  private static final int MO_HEADER_BYTES = 28;
+  private static final Pattern PO_LINE_PATTERN =
       Pattern.compile("(?s)(msgctxt|msgid|msgid_plural|msgstr(?:\\[\\d+])?)?\\s*\"(.*)\"");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+  private static final Pattern ESCAPE_PATTERN = Pattern.compile("\\\\(.)");
 
   /// Compilers add or rewrite these header fields. A plural rule may hold only arithmetic.
-  private static final Pattern FIELD =
+  private static final Pattern GENERATED_HEADER_FIELD_PATTERN =
       Pattern.compile(
           "(?di)(Project-Id-Version|Report-Msgid-Bugs-To|POT-Creation-Date|PO-Revision-Date|Last-Translator|Language|Language-Team|MIME-Version|Content-Transfer-Encoding|Generated-By):.{0,200}|Content-Type: text/plain; charset=utf-8|Plural-Forms: nplurals=\\d; plural=[n\\d ()<>=!&|?:%]+;?");
 
   /// A wheel that has the compiled catalog may leave out its source.
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    String compiled = sides.isDropped(path) ? path.replaceFirst("\\.po$", ".mo") : path;
-    return compiled.endsWith(".mo")
-        && sides.foundIs(
-            compiled,
-            mo ->
-                source(sides, compiled)
-                    .flatMap(sides.project().files()::content)
-                    .filter(po -> isCompiledFrom(mo, po))
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    String moPath = trees.isMissing(path) ? path.replaceFirst("\\.po$", ".mo") : path;
+    return moPath.endsWith(".mo")
+        && trees.publishedContentMatches(
+            moPath,
+            moContent ->
+                findSourcePath(trees, moPath)
+                    .flatMap(trees.project().files()::readBytes)
+                    .filter(poContent -> isCompiledFrom(moContent, poContent))
                     .isPresent());
   }
 
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    return sides.source(path.replaceFirst("\\.mo$", ".po"));
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    return trees.findSourcePath(path.replaceFirst("\\.mo$", ".po"));
   }
 
   /// Whether the catalog has the source's translations and no other content. Fuzzy and untranslated
   /// messages may be left out.
-  private static boolean isCompiledFrom(byte[] mo, byte[] po) {
-    Map<String, String> compiled;
+  private static boolean isCompiledFrom(byte[] moContent, byte[] poContent) {
+    Map<String, String> compiledMessages;
     try {
-      compiled = compiled(mo);
+      compiledMessages = parseMoFile(moContent);
     } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
       return false;
     }
-    String header = Objects.requireNonNullElse(compiled.remove(""), "");
-    Set<String> fields = new HashSet<>();
-    for (Message message : messages(po)) {
+    String header = Objects.requireNonNullElse(compiledMessages.remove(""), "");
+    Set<String> poHeaderFields = new HashSet<>();
+    for (PoMessage message : parsePoFile(poContent)) {
       String key = message.key.toString();
       if (key.isEmpty()) {
-        String.join("", message.forms).lines().forEach(fields::add);
-      } else if (!message.allows(compiled.remove(key))) {
+        String.join("", message.translatedForms).lines().forEach(poHeaderFields::add);
+      } else if (!message.matchesCompiledTranslation(compiledMessages.remove(key))) {
         return false;
       }
     }
-    return compiled.isEmpty()
+    return compiledMessages.isEmpty()
         && header
             .lines()
-            .allMatch(
-                line -> line.isEmpty() || fields.contains(line) || FIELD.matcher(line).matches());
+            .allMatch(line ->
+                line.isEmpty()
+                    || poHeaderFields.contains(line)
+                    || GENERATED_HEADER_FIELD_PATTERN.matcher(line).matches());
   }
 
-  private static Map<String, String> compiled(byte[] mo) {
-    ByteBuffer data = ByteBuffer.wrap(mo);
-    if (data.getInt(0) != MAGIC) {
-      data.order(ByteOrder.LITTLE_ENDIAN);
+  private static Map<String, String> parseMoFile(byte[] moContent) {
+    ByteBuffer buffer = ByteBuffer.wrap(moContent);
+    if (buffer.getInt(0) != MO_MAGIC_NUMBER) {
+      buffer.order(ByteOrder.LITTLE_ENDIAN);
     }
-    int count = data.getInt(8);
-    int slots = data.getInt(20);
-    require(
-        data.getInt(0) == MAGIC
-            && data.getInt(4) == 0
-            && count >= 0
-            && count <= mo.length / 16
-            && data.getInt(12) == HEADER
-            && data.getInt(16) == HEADER + 8 * count);
-    int at = HEADER + 16 * count;
-    for (int slot = 0; slot < slots; slot++, at += 4) {
-      require(Integer.compareUnsigned(data.getInt(at), count) <= 0);
+    int messageCount = buffer.getInt(8);
+    int hashTableSize = buffer.getInt(20);
+    requireWellFormed(
+        buffer.getInt(0) == MO_MAGIC_NUMBER
+            && buffer.getInt(4) == 0
+            && messageCount >= 0
+            && messageCount <= moContent.length / 16
+            && buffer.getInt(12) == MO_HEADER_BYTES
+            && buffer.getInt(16) == MO_HEADER_BYTES + 8 * messageCount);
+    int offset = MO_HEADER_BYTES + 16 * messageCount;
+    for (int slot = 0; slot < hashTableSize; slot++, offset += 4) {
+      requireWellFormed(Integer.compareUnsigned(buffer.getInt(offset), messageCount) <= 0);
     }
     // The strings follow without gaps, so no byte is left over.
     List<String> strings = new ArrayList<>();
-    for (int i = 0; i < 2 * count; i++) {
-      int length = data.getInt(HEADER + 8 * i);
-      require(data.getInt(HEADER + 8 * i + 4) == at && mo[at + length] == 0);
-      strings.add(new String(mo, at, length, ISO_8859_1));
-      at += length + 1;
+    for (int i = 0; i < 2 * messageCount; i++) {
+      int length = buffer.getInt(MO_HEADER_BYTES + 8 * i);
+      requireWellFormed(
+          buffer.getInt(MO_HEADER_BYTES + 8 * i + 4) == offset && moContent[offset + length] == 0);
+      strings.add(new String(moContent, offset, length, ISO_8859_1));
+      offset += length + 1;
     }
     Map<String, String> messages = new HashMap<>();
-    for (int i = 0; i < count; i++) {
-      messages.put(strings.get(i), strings.get(count + i));
+    for (int i = 0; i < messageCount; i++) {
+      messages.put(strings.get(i), strings.get(messageCount + i));
     }
-    require(at == mo.length && messages.size() == count);
+    requireWellFormed(offset == moContent.length && messages.size() == messageCount);
     return messages;
   }
 
-  private static void require(boolean valid) {
-    if (!valid) {
+  private static void requireWellFormed(boolean condition) {
+    if (!condition) {
       throw new IllegalArgumentException("malformed catalog");
     }
   }
 
-  private static List<Message> messages(byte[] po) {
-    List<Message> messages = new ArrayList<>();
-    Message message = new Message(false);
-    StringBuilder target = message.key;
-    boolean fuzzy = false;
-    for (String line : FileContentClassifier.text(po).lines().map(String::strip).toList()) {
-      fuzzy =
-          !line.startsWith("#~ ") && (fuzzy || (line.startsWith("#,") && line.contains("fuzzy")));
-      Matcher parts = LINE.matcher(line);
-      if (!parts.matches()) {
+  private static List<PoMessage> parsePoFile(byte[] poContent) {
+    List<PoMessage> messages = new ArrayList<>();
+    PoMessage message = new PoMessage(false);
+    StringBuilder currentField = message.key;
+    boolean isFuzzy = false;
+    for (String line :
+        FileContentClassifier.decodeLatin1(poContent).lines().map(String::strip).toList()) {
+      isFuzzy =
+          !line.startsWith("#~ ") && (isFuzzy || (line.startsWith("#,") && line.contains("fuzzy")));
+      Matcher lineMatcher = PO_LINE_PATTERN.matcher(line);
+      if (!lineMatcher.matches()) {
         continue;
       }
-      switch (Objects.requireNonNullElse(parts.group(1), "")) {
+      switch (Objects.requireNonNullElse(lineMatcher.group(1), "")) {
         case "" -> {}
         case "msgctxt", "msgid" -> {
-          if (messages.isEmpty() || !message.forms.isEmpty()) {
-            message = new Message(fuzzy);
+          if (messages.isEmpty() || !message.translatedForms.isEmpty()) {
+            message = new PoMessage(isFuzzy);
             messages.add(message);
-            target = message.key;
-            fuzzy = false;
+            currentField = message.key;
+            isFuzzy = false;
           } else {
-            target.append('\4');
+            currentField.append('\4');
           }
         }
-        case "msgid_plural" -> target.append('\0');
+        case "msgid_plural" -> currentField.append('\0');
         default -> {
-          target = new StringBuilder();
-          message.forms.add(target);
+          currentField = new StringBuilder();
+          message.translatedForms.add(currentField);
         }
       }
-      target.append(
-          ESCAPE
-              .matcher(parts.group(2))
+      currentField.append(
+          ESCAPE_PATTERN
+              .matcher(lineMatcher.group(2))
               .replaceAll(escape -> {
-                int known = "ntrabfv".indexOf(escape.group(1));
-                return known < 0 ? "$1" : "\n\t\r\7\b\f\13".substring(known, known + 1);
+                int escapeIndex = "ntrabfv".indexOf(escape.group(1));
+                return escapeIndex < 0
+                    ? "$1"
+                    : "\n\t\r\7\b\f\13".substring(escapeIndex, escapeIndex + 1);
               }));
     }
     return messages;
   }
 
-  private static final class Message {
+  private static final class PoMessage {
     final StringBuilder key = new StringBuilder();
-    final List<StringBuilder> forms = new ArrayList<>();
-    final boolean fuzzy;
+    final List<StringBuilder> translatedForms = new ArrayList<>();
+    final boolean isFuzzy;
 
-    Message(boolean fuzzy) {
-      this.fuzzy = fuzzy;
+    PoMessage(boolean isFuzzy) {
+      this.isFuzzy = isFuzzy;
     }
 
-    boolean allows(@Nullable String compiled) {
-      if (compiled == null) {
-        return fuzzy || forms.stream().anyMatch(StringBuilder::isEmpty);
+    boolean matchesCompiledTranslation(@Nullable String compiledTranslation) {
+      if (compiledTranslation == null) {
+        return isFuzzy || translatedForms.stream().anyMatch(StringBuilder::isEmpty);
       }
       // Babel fills an empty form with the original text.
-      List<String> originals = List.of(key.substring(key.indexOf("\4") + 1).split("\0", -1));
-      String[] found = compiled.split("\0", -1);
-      return IntStream.range(0, found.length)
+      List<String> untranslatedForms =
+          List.of(key.substring(key.indexOf("\4") + 1).split("\0", -1));
+      String[] compiledForms = compiledTranslation.split("\0", -1);
+      return IntStream.range(0, compiledForms.length)
           .allMatch(i -> {
-            String form = i < forms.size() ? forms.get(i).toString() : "";
-            return found[i].equals(form) || (form.isEmpty() && originals.contains(found[i]));
+            String form = i < translatedForms.size() ? translatedForms.get(i).toString() : "";
+            return compiledForms[i].equals(form)
+                || (form.isEmpty() && untranslatedForms.contains(compiledForms[i]));
           });
     }
   }

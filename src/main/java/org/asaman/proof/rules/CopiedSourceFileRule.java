@@ -15,96 +15,107 @@ import org.asaman.proof.tree.WheelFileTree;
 /// A copy of another file of the source, where build code chooses the files. It goes into the
 /// project's own folders, and takes the place of nothing.
 final class CopiedSourceFileRule implements HarmlessDifferenceRule {
-  private static final Pattern GENERATED =
+  private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
-  private static final Pattern BELOW_PREFIX =
+  private static final Pattern ALLOWED_DATA_PATH_PATTERN =
       Pattern.compile("(?s)\\.data/(headers|data/(share|etc|include|man))/.*");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    return source(sides, path).isPresent();
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    return findSourcePath(trees, path).isPresent();
   }
 
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.project().plan().isOpen()
-        || !sides.isAdded(path)
-        || FileExecutionRisk.runsAtStart(path)
-        || path.startsWith(WheelFileTree.INFO)
-        || sides.shadows(path)) {
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.project().predictedContents().isIncomplete()
+        || !trees.isAdded(path)
+        || FileExecutionRisk.runsAtPythonStartup(path)
+        || path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
+        || trees.shadowsModuleOrPackage(path)) {
       return Optional.empty();
     }
-    String name = ArchiveMemberPaths.name(path);
-    FileTree files = sides.project().files();
-    FileContentFingerprint content = sides.found.fingerprint(path);
+    String fileName = ArchiveMemberPaths.fileName(path);
+    FileTree sourceFiles = trees.project().files();
+    FileContentFingerprint fingerprint = trees.published.fingerprint(path);
     return Stream.concat(
-            sides.sourcesLike(name, content),
-            sides.namedSourcesLike(content).filter(source -> mayBeRenamed(source, path)))
-        .filter(source -> isForInstalling(sides, source) && mayGoTo(sides, source, path))
-        .filter(source ->
-            files.fingerprint(source).equals(content)
-                || LineEndingDifferenceRule.isIndifferent(path))
-        .filter(source -> isWhole(sides, source, path))
+            trees.findSourcesByNameAndContent(fileName, fingerprint),
+            trees
+                .findReferencedSourcesByContent(fingerprint)
+                .filter(sourcePath -> isSafeRename(sourcePath, path)))
+        .filter(sourcePath ->
+            isInstallableSourceFile(trees, sourcePath)
+                && isAllowedDestination(trees, sourcePath, path))
+        .filter(sourcePath ->
+            sourceFiles.fingerprint(sourcePath).equals(fingerprint)
+                || LineEndingDifferenceRule.isLineEndingInsensitive(path))
+        .filter(sourcePath -> isCompletePackageCopy(trees, sourcePath, path))
         .findFirst();
   }
 
   /// A new name must not turn a text into code.
-  private static boolean mayBeRenamed(String source, String path) {
+  private static boolean isSafeRename(String sourcePath, String path) {
     return path.startsWith(".data/scripts/")
-        ? ArchiveMemberPaths.topName(ArchiveMemberPaths.name(source))
-            .equals(ArchiveMemberPaths.name(path))
-        : !path.startsWith(WheelFileTree.DATA)
-            && FilenameUtils.getExtension(source).equals(FilenameUtils.getExtension(path));
+        ? ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(sourcePath))
+            .equals(ArchiveMemberPaths.fileName(path))
+        : !path.startsWith(WheelFileTree.DATA_DIRECTORY)
+            && FilenameUtils.getExtension(sourcePath).equals(FilenameUtils.getExtension(path));
   }
 
   /// Whether a file is outside tests, samples and what the uploader generates.
-  static boolean mayBeInput(String source) {
-    return !FileExecutionRisk.mayBeTestOrSample(source) && !GENERATED.matcher(source).find();
+  static boolean isEligibleSourceFile(String sourcePath) {
+    return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
+        && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
   /// What is in a package and not in the plan is left out on purpose.
-  private static boolean isForInstalling(PublishedAndExpectedFileTrees sides, String source) {
-    return mayBeInput(source)
-        && (sides.isPlanned(source) || !sides.project().plan().isInPackage(source));
+  private static boolean isInstallableSourceFile(
+      PublishedAndExpectedFileTrees trees, String sourcePath) {
+    return isEligibleSourceFile(sourcePath)
+        && (trees.isPredictedToBeInstalled(sourcePath)
+            || !trees.project().predictedContents().isSourcePathInPackage(sourcePath));
   }
 
-  private static boolean mayGoTo(PublishedAndExpectedFileTrees sides, String source, String path) {
-    ProjectBuildScripts code = sides.project().code();
+  private static boolean isAllowedDestination(
+      PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
+    ProjectBuildScripts buildScripts = trees.project().buildScripts();
     if (path.startsWith(".data/scripts/")) {
-      return source.matches("(bin|scripts)/[^/]+") || code.names(ArchiveMemberPaths.name(source));
+      return sourcePath.matches("(bin|scripts)/[^/]+")
+          || buildScripts.referencesPathSegment(ArchiveMemberPaths.fileName(sourcePath));
     }
     // A further package at the top keeps its name, and the build code must know it. setuptools
     // lists its packages, and `setup.py` may name one only to exclude it.
-    return sides.isOwn(path)
-        || BELOW_PREFIX.matcher(path).matches()
-        || (source.replaceFirst("^(src|lib|python)/", "").equals(path)
-            && !sides.project().uses("setuptools")
-            && code.names(path.split("/", 2)[0]));
+    return trees.isInProjectPackage(path)
+        || ALLOWED_DATA_PATH_PATTERN.matcher(path).matches()
+        || (sourcePath.replaceFirst("^(src|lib|python)/", "").equals(path)
+            && !trees.project().usesAnyBackend("setuptools")
+            && buildScripts.referencesPathSegment(path.split("/", 2)[0]));
   }
 
   /// The copy of a package has all of its modules. Without one, an import may fall back to weaker
   /// code.
-  private static boolean isWhole(PublishedAndExpectedFileTrees sides, String source, String path) {
-    String from = ArchiveMemberPaths.folder(source);
-    String to = ArchiveMemberPaths.folder(path);
-    FileTree files = sides.project().files();
+  private static boolean isCompletePackageCopy(
+      PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
+    String sourceDirectory = ArchiveMemberPaths.parentDirectory(sourcePath);
+    String wheelDirectory = ArchiveMemberPaths.parentDirectory(path);
+    FileTree sourceFiles = trees.project().files();
     if (!path.endsWith(".py")
-        || !files.has(from + "__init__.py")
-        || (sides.expected.hasFolder(to) && !path.endsWith("/__init__.py"))) {
+        || !sourceFiles.hasFile(sourceDirectory + "__init__.py")
+        || (trees.expected.hasDirectory(wheelDirectory) && !path.endsWith("/__init__.py"))) {
       return true;
     }
-    return sides.wholeCopies.computeIfAbsent(
-        List.of(from, to),
+    return trees.completePackageCopyCache.computeIfAbsent(
+        List.of(sourceDirectory, wheelDirectory),
         _ ->
-            files.below(from).stream()
-                .filter(module -> module.endsWith(".py") && isForInstalling(sides, module))
-                .map(module -> module.substring(from.length()))
-                .filter(inner -> inner.matches("[^/]+(/__init__\\.py)?"))
-                .allMatch(inner ->
-                    sides.found.has(to + inner)
-                        && sides
-                            .found
-                            .fingerprint(to + inner)
-                            .sameLines(files.fingerprint(from + inner))));
+            sourceFiles.pathsUnder(sourceDirectory).stream()
+                .filter(module -> module.endsWith(".py") && isInstallableSourceFile(trees, module))
+                .map(module -> module.substring(sourceDirectory.length()))
+                .filter(relativePath -> relativePath.matches("[^/]+(/__init__\\.py)?"))
+                .allMatch(relativePath ->
+                    trees.published.hasFile(wheelDirectory + relativePath)
+                        && trees
+                            .published
+                            .fingerprint(wheelDirectory + relativePath)
+                            .equalsIgnoringLineEndings(
+                                sourceFiles.fingerprint(sourceDirectory + relativePath))));
   }
 }

@@ -18,11 +18,12 @@ import org.asaman.proof.tree.FileTree;
 
 /// Machine code where the project declares something to compile. Its content is not checked.
 public final class DeclaredMachineCodeRule implements HarmlessDifferenceRule {
-  private static final Pattern NAME =
+  private static final Pattern BINARY_PATH_PATTERN =
       Pattern.compile(
           "(?is).*\\.(so(\\.\\d[\\w.+-]*)?|pyd|dll|dylib|exe|a|lib)|(.*/)?[^./]+|[^/]+\\.(dy)?libs/[^/]+");
-  private static final Pattern PYTHON = Pattern.compile("(?is).*\\.(py[cwz]?|pth|start)");
-  private static final List<String> MAGIC =
+  private static final Pattern PYTHON_FILE_PATTERN =
+      Pattern.compile("(?is).*\\.(py[cwz]?|pth|start)");
+  private static final List<String> BINARY_MAGIC_NUMBERS_HEX =
       List.of(
           "7f454c46",
           "cffaedfe",
@@ -31,83 +32,95 @@ public final class DeclaredMachineCodeRule implements HarmlessDifferenceRule {
           "cafebabf",
           "0061736d",
           "213c617263683e0a");
-  private static final int PE_OFFSET = 0x3c;
+  private static final int PE_HEADER_POINTER_OFFSET = 0x3c;
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    PredictedWheelContents plan = sides.project().plan();
-    DeclaredCompileTargets compiled = plan.compiled();
-    if (!compiled.anything()
-        || FileExecutionRisk.runsAtStart(path)
-        || sides.wheel.orElseThrow().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    DeclaredCompileTargets compileTargets = predictedContents.compileTargets();
+    if (!compileTargets.hasAnyTarget()
+        || FileExecutionRisk.runsAtPythonStartup(path)
+        || trees.wheelName.orElseThrow().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return false;
     }
-    boolean named = ArchiveMemberPaths.module(path).filter(compiled::hasModule).isPresent();
-    if (sides.isDropped(path)) {
-      return named
-          && sides
-              .rivals(path)
-              .anyMatch(other -> sides.found.has(other) && isMachineCode(sides.found, other));
+    boolean isDeclaredExtensionModule =
+        ArchiveMemberPaths.toModulePath(path).filter(compileTargets::hasModule).isPresent();
+    if (trees.isMissing(path)) {
+      return isDeclaredExtensionModule
+          && trees
+              .findOtherFilesForModule(path)
+              .anyMatch(otherPath ->
+                  trees.published.hasFile(otherPath) && isMachineCode(trees.published, otherPath));
     }
-    if (sides.expected.has(path) || !isMachineCode(sides.found, path)) {
+    if (trees.expected.hasFile(path) || !isMachineCode(trees.published, path)) {
       return false;
     }
-    if (named) {
+    if (isDeclaredExtensionModule) {
       return true;
     }
-    if (sides
-            .rivals(path)
-            .anyMatch(other -> sides.expected.has(other) || !other.matches(".*\\.(so|pyd)"))
-        || sides.hidesFolder(path)) {
+    if (trees
+            .findOtherFilesForModule(path)
+            .anyMatch(otherPath ->
+                trees.expected.hasFile(otherPath) || !otherPath.matches(".*\\.(so|pyd)"))
+        || trees.shadowsPackageDirectory(path)) {
       return false;
     }
-    String top = ArchiveMemberPaths.topName(path);
-    boolean own = plan.owns(path) || sides.isProjectName(top);
+    String topLevelName = ArchiveMemberPaths.topLevelName(path);
+    boolean isInProjectPackage =
+        predictedContents.isInstalledPathInPackage(path) || trees.isProjectName(topLevelName);
     if (path.startsWith(".data/scripts/")) {
-      String name = ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path));
-      return compiled.hasProgram(name)
-          || (compiled.isUnnamed()
-              && (ProjectName.normalize(name).startsWith(sides.release().name().value())
-                  || sides.project().code().mentions(name)
-                  || sides.project().uses("meson-python", "scikit-build-core")));
+      String programName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
+      return compileTargets.hasExecutable(programName)
+          || (compileTargets.hasDynamicTargets()
+              && (ProjectName.normalize(programName).startsWith(trees.release().name().value())
+                  || trees.project().buildScripts().mentionsInCode(programName)
+                  || trees.project().usesAnyBackend("meson-python", "scikit-build-core")));
     }
-    return isLibrary(sides.release(), path)
+    return isInBundledLibraryDirectory(trees.release(), path)
         || path.matches("[^/]+\\.dll")
-        || (own && path.matches(".*/\\.(dy)?libs/[^/]+"))
-        || (compiled.usesMypyc()
-            && (own || !path.contains("/"))
-            && ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path)).endsWith("__mypyc"))
-        || (compiled.isUnnamed()
-            && (own || (top.startsWith("_") && sides.project().code().mentions(top))));
+        || (isInProjectPackage && path.matches(".*/\\.(dy)?libs/[^/]+"))
+        || (compileTargets.usesMypyc()
+            && (isInProjectPackage || !path.contains("/"))
+            && ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))
+                .endsWith("__mypyc"))
+        || (compileTargets.hasDynamicTargets()
+            && (isInProjectPackage
+                || (topLevelName.startsWith("_")
+                    && trees.project().buildScripts().mentionsInCode(topLevelName))));
   }
 
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
     return Optional.empty();
   }
 
   /// Whether a file is in the folder that auditwheel, delocate or delvewheel adds.
-  public static boolean isLibrary(Release release, String path) {
-    String folder = ArchiveMemberPaths.folder(path);
-    return folder.matches("[^/]+\\.(dy)?libs/")
-        && ProjectName.normalize(folder.substring(0, folder.lastIndexOf('.')))
+  public static boolean isInBundledLibraryDirectory(Release release, String path) {
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    return directory.matches("[^/]+\\.(dy)?libs/")
+        && ProjectName.normalize(directory.substring(0, directory.lastIndexOf('.')))
             .equals(release.name().value());
   }
 
   /// For Linux, macOS, Windows or WebAssembly. Both name and header must fit: a Python module can
   /// start with `MZ` too.
   public static boolean isMachineCode(FileTree tree, String path) {
-    if (!NAME.matcher(path).matches() || PYTHON.matcher(path).matches()) {
+    if (!BINARY_PATH_PATTERN.matcher(path).matches()
+        || PYTHON_FILE_PATTERN.matcher(path).matches()) {
       return false;
     }
-    byte[] head = tree.head(path, 4096);
-    String text = FileContentClassifier.text(head);
-    if (head.length < PE_OFFSET + 4 || text.indexOf(0) < 0) {
+    byte[] headerBytes = tree.readFirstBytes(path, 4096);
+    String headerText = FileContentClassifier.decodeLatin1(headerBytes);
+    if (headerBytes.length < PE_HEADER_POINTER_OFFSET + 4 || headerText.indexOf(0) < 0) {
       return false;
     }
-    return text.startsWith("MZ")
-        ? text.startsWith(
-            "PE\0\0", ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt(PE_OFFSET))
-        : MAGIC.stream().anyMatch(HexFormat.of().formatHex(head, 0, 8)::startsWith);
+    return headerText.startsWith("MZ")
+        ? headerText.startsWith(
+            "PE\0\0",
+            ByteBuffer.wrap(headerBytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getInt(PE_HEADER_POINTER_OFFSET))
+        : BINARY_MAGIC_NUMBERS_HEX.stream()
+            .anyMatch(HexFormat.of().formatHex(headerBytes, 0, 8)::startsWith);
   }
 }

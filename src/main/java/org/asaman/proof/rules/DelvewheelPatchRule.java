@@ -9,16 +9,16 @@ import org.asaman.proof.tree.FileContentClassifier;
 
 /// Recognises the lines that delvewheel adds to a module, so that Windows finds bundled libraries.
 final class DelvewheelPatchRule implements HarmlessDifferenceRule {
-  private static final String START = "# start delvewheel patch\n";
-  private static final String END = "# end delvewheel patch\n";
+  private static final String PATCH_START_MARKER = "# start delvewheel patch\n";
+  private static final String PATCH_END_MARKER = "# end delvewheel patch\n";
 
   /// What may precede the patch. Anywhere else, its quotes could end a string of the source.
-  private static final Pattern PREAMBLE =
+  private static final Pattern MODULE_PREAMBLE_PATTERN =
       Pattern.compile(
           "(?s)\\G(?:\\s+|#[^\n\r]*|[ru]?(\"{3}|'{3}).*?(?<!\\\\)\\1|from __future__ import [\\w, ]+)");
 
-  /// The SHA-256 of each known patch, after [#withoutNames].
-  private static final Set<String> KNOWN =
+  /// The SHA-256 of each known patch, after [#normalizePatch].
+  private static final Set<String> KNOWN_PATCH_HASHES =
       Set.of(
           // delvewheel 1.1.4, 1.2.0
           "37f1bb03dbbd951a5f9e12cd8d045faf19b5c00e28c6d8c5ec4e24e040b78787",
@@ -44,66 +44,74 @@ final class DelvewheelPatchRule implements HarmlessDifferenceRule {
           "c2012e7e360a297196f64aa27f7d5375f5e819efb1766745d90642902432ac95");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    ProjectName project = sides.release().name();
-    if (DeclaredMachineCodeRule.isLibrary(sides.release(), path)) {
-      return ArchiveMemberPaths.name(path).matches("\\.load-order-.*\\d")
-          && sides.foundIs(
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    ProjectName projectName = trees.release().name();
+    if (DeclaredMachineCodeRule.isInBundledLibraryDirectory(trees.release(), path)) {
+      return ArchiveMemberPaths.fileName(path).matches("\\.load-order-.*\\d")
+          && trees.publishedContentMatches(
               path,
               content ->
-                  FileContentClassifier.text(content)
+                  FileContentClassifier.decodeLatin1(content)
                       .lines()
                       .allMatch(line ->
                           line.matches("(?i)[\\w.+-]+\\.dll")
-                              && sides.found.has(ArchiveMemberPaths.folder(path) + line)));
+                              && trees.published.hasFile(
+                                  ArchiveMemberPaths.parentDirectory(path) + line)));
     }
-    if (!sides.isAdded(path)) {
+    if (!trees.isAdded(path)) {
       return path.endsWith(".py")
-          && sides.both(path, (module, source) -> explains(module, source, project));
+          && trees.bothContentsMatch(
+              path,
+              (moduleContent, sourceContent) ->
+                  isSourceWithKnownPatch(moduleContent, sourceContent, projectName));
     }
     // delvewheel gives a package without `__init__.py` a new one.
     return path.endsWith("/__init__.py")
-        && sides.expected.hasFolder(ArchiveMemberPaths.folder(path))
-        && sides.project().plan().owns(path)
-        && !sides.shadows(path)
-        && sides.foundIs(path, module -> explains(module, new byte[0], project));
+        && trees.expected.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
+        && trees.project().predictedContents().isInstalledPathInPackage(path)
+        && !trees.shadowsModuleOrPackage(path)
+        && trees.publishedContentMatches(
+            path, moduleContent -> isSourceWithKnownPatch(moduleContent, new byte[0], projectName));
   }
 
   /// Whether a module is its source plus a known patch that loads from the project's own folder.
-  static boolean explains(byte[] module, byte[] source, ProjectName project) {
-    String text = FileContentClassifier.withLf(module);
-    int start = text.indexOf(START);
-    int end = text.indexOf(END);
-    if (start < 0
-        || end < start
-        || !KNOWN.contains(
-            Digest.ofUtf8(withoutNames(text.substring(start, end), project)).hash())) {
+  static boolean isSourceWithKnownPatch(
+      byte[] moduleContent, byte[] sourceContent, ProjectName projectName) {
+    String moduleText = FileContentClassifier.decodeLatin1WithLf(moduleContent);
+    int patchStart = moduleText.indexOf(PATCH_START_MARKER);
+    int patchEnd = moduleText.indexOf(PATCH_END_MARKER);
+    if (patchStart < 0
+        || patchEnd < patchStart
+        || !KNOWN_PATCH_HASHES.contains(
+            Digest.ofUtf8(normalizePatch(moduleText.substring(patchStart, patchEnd), projectName))
+                .hash())) {
       return false;
     }
-    String before = text.substring(0, start).replaceFirst("(?m)^\"{6} {0,2}\\z", "");
-    String after = text.substring(end + END.length()).strip();
-    if (!(before.isEmpty() || before.endsWith("\n"))
-        || !PREAMBLE.matcher(before).replaceAll("").isEmpty()) {
+    String textBeforePatch =
+        moduleText.substring(0, patchStart).replaceFirst("(?m)^\"{6} {0,2}\\z", "");
+    String textAfterPatch = moduleText.substring(patchEnd + PATCH_END_MARKER.length()).strip();
+    if (!(textBeforePatch.isEmpty() || textBeforePatch.endsWith("\n"))
+        || !MODULE_PREAMBLE_PATTERN.matcher(textBeforePatch).replaceAll("").isEmpty()) {
       return false;
     }
-    String original = FileContentClassifier.withLf(source);
-    String head = before.stripTrailing();
-    if (!original.startsWith(head)) {
+    String sourceText = FileContentClassifier.decodeLatin1WithLf(sourceContent);
+    String preamble = textBeforePatch.stripTrailing();
+    if (!sourceText.startsWith(preamble)) {
       return false;
     }
     // Splitting a line could turn the rest of a comment into code.
-    String rest = original.substring(head.length());
-    return (head.isEmpty() || rest.lines().findFirst().orElse("").isBlank())
-        && rest.strip().equals(after);
+    String sourceAfterPreamble = sourceText.substring(preamble.length());
+    return (preamble.isEmpty() || sourceAfterPreamble.lines().findFirst().orElse("").isBlank())
+        && sourceAfterPreamble.strip().equals(textAfterPatch);
   }
 
   /// Drops what varies: the tool's version, the module's depth and the project's name.
-  private static String withoutNames(String patch, ProjectName project) {
-    String name = "(?i:" + project.value().replace("-", "[_.]") + ")";
+  private static String normalizePatch(String patch, ProjectName projectName) {
+    String projectNameRegex = "(?i:" + projectName.value().replace("-", "[_.]") + ")";
     return patch
         .replaceAll("(?<=_patch_)[\\d_]+", "")
-        .replaceAll("(os\\.pardir, ){0,9}'" + name + "\\.libs'", "'\0'")
-        .replaceAll("'\\.load-order-" + name + "-[\\w.+!]+'", "'\1'")
+        .replaceAll("(os\\.pardir, ){0,9}'" + projectNameRegex + "\\.libs'", "'\0'")
+        .replaceAll("'\\.load-order-" + projectNameRegex + "-[\\w.+!]+'", "'\1'")
         .replaceAll("\n+", "\n");
   }
 }

@@ -11,38 +11,44 @@ import org.asaman.proof.tree.FileTree;
 /// out.
 final class DistInfoDocumentRule implements HarmlessDifferenceRule {
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    String name = DistInfoAndEggInfoFileRules.name(sides, path);
-    return !name.isEmpty()
-        && !DistInfoAndEggInfoFileRules.isReadByInstallers(name)
-        && (sides.isDropped(path)
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    String fileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    return !fileName.isEmpty()
+        && !DistInfoAndEggInfoFileRules.isReadByInstallers(fileName)
+        && (trees.isMissing(path)
             ? FileExecutionRisk.of(path) == FileExecutionRisk.DATA
-            : source(sides, path).isPresent());
+            : findSourcePath(trees, path).isPresent());
   }
 
   /// Licences keep their path below `licenses/`. Older tools keep only the name.
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.found.has(path)) {
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.published.hasFile(path)) {
       return Optional.empty();
     }
-    FileTree files = sides.project().files();
-    String lines = sides.found.fingerprint(path).lines();
-    String name = ArchiveMemberPaths.name(path);
-    Optional<String> kept =
+    FileTree sourceFiles = trees.project().files();
+    String normalizedTextHash = trees.published.fingerprint(path).normalizedSha256();
+    String fileName = ArchiveMemberPaths.fileName(path);
+    Optional<String> sourceAtSamePath =
         Optional.of(path.replaceFirst("^\\.dist-info/licenses/", ""))
-            .filter(source -> files.has(source) && files.fingerprint(source).lines().equals(lines));
+            .filter(sourcePath ->
+                sourceFiles.hasFile(sourcePath)
+                    && sourceFiles
+                        .fingerprint(sourcePath)
+                        .normalizedSha256()
+                        .equals(normalizedTextHash));
     if (FileExecutionRisk.of(path) != FileExecutionRisk.DATA
-        || FileContentClassifier.isProgram(sides.found.head(path, 4))) {
-      return kept.filter(source ->
-          sides.project().isLicence(source)
-              || source.matches("(LICEN[CS]E|COPYING|NOTICE|AUTHORS)[^/]*"));
+        || FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4))) {
+      return sourceAtSamePath.filter(sourcePath ->
+          trees.project().isDeclaredLicenseFile(sourcePath)
+              || sourcePath.matches("(LICEN[CS]E|COPYING|NOTICE|AUTHORS)[^/]*"));
     }
-    return kept.or(() ->
-        (name.equals("LICENSE.txt")
-                ? Stream.of(name, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
-                : Stream.of(name))
-            .flatMap(one -> sides.sourcesLike(one, sides.found.fingerprint(path)))
+    return sourceAtSamePath.or(() ->
+        (fileName.equals("LICENSE.txt")
+                ? Stream.of(fileName, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
+                : Stream.of(fileName))
+            .flatMap(candidateName ->
+                trees.findSourcesByNameAndContent(candidateName, trees.published.fingerprint(path)))
             .findFirst());
   }
 }

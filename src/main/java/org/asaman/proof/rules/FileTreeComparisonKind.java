@@ -12,5 +12,5 @@ public enum FileTreeComparisonKind {
   REBUILD;
 
   static final Set<FileTreeComparisonKind> ALL = Set.of(values());
-  static final Set<FileTreeComparisonKind> WHEELS = Set.of(CONTENTS, REBUILD);
+  static final Set<FileTreeComparisonKind> WHEEL_COMPARISONS = Set.of(CONTENTS, REBUILD);
 }

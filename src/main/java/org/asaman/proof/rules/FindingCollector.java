@@ -26,214 +26,239 @@ import org.asaman.proof.tree.FileTree;
 /// Collects what no rule explains at the links that need no build. A later entry for a file
 /// replaces the earlier one.
 public final class FindingCollector {
-  private static final int MOST_FACT = 200;
-  private static final int MOST_DIFFS = 50;
+  private static final int MAX_DETAIL_CHARS = 200;
+  private static final int MAX_FILES_WITH_DIFF = 50;
 
-  private final Map<String, VerificationFinding> findings = new TreeMap<>();
-  private int diffs;
+  private final Map<String, VerificationFinding> findingsByPath = new TreeMap<>();
+  private int diffCount;
 
-  public void add(FindingType rule, String path) {
-    add(VerificationFinding.of(rule, path));
+  public void add(FindingType findingType, String path) {
+    add(VerificationFinding.of(findingType, path));
   }
 
-  public void notChecked(String path, String why) {
+  public void addUncheckedFile(String path, String reason) {
     add(
         VerificationFinding.of(FindingType.NOT_CHECKED, path)
-            .naming(new FindingHeadlineDetail.Remark(shown(why))));
+            .withHeadlineDetail(new FindingHeadlineDetail.Remark(sanitizeDetail(reason))));
   }
 
-  public void undeclared(String path, String what) {
+  public void addUndeclaredInCommit(String path, String declaration) {
     add(
         VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
-            .naming(new FindingHeadlineDetail.Declaration(shown(what))));
+            .withHeadlineDetail(
+                new FindingHeadlineDetail.ChangedDeclaration(sanitizeDetail(declaration))));
   }
 
   public void add(VerificationFinding finding) {
-    findings.merge(
-        finding.member(),
+    findingsByPath.merge(
+        finding.path(),
         finding,
-        (old, next) -> next.identified(next.identity().or(old::identity)));
+        (existingFinding, newFinding) ->
+            newFinding.withFingerprint(newFinding.fingerprint().or(existingFinding::fingerprint)));
   }
 
   /// Replaces only a note.
-  public void addUnlessFound(VerificationFinding finding) {
-    findings.merge(finding.member(), finding, (old, next) -> old.isNote() ? next : old);
+  public void addIfAbsentOrInformational(VerificationFinding finding) {
+    findingsByPath.merge(
+        finding.path(),
+        finding,
+        (existingFinding, newFinding) -> existingFinding.isNote() ? newFinding : existingFinding);
   }
 
-  public void missing(FindingType rule, String path) {
-    add(new VerificationFinding(rule, path, false, true, List.of()));
+  public void addMissingFile(FindingType findingType, String path) {
+    add(new VerificationFinding(findingType, path, false, true, List.of()));
   }
 
-  public void explained(String path) {
-    findings.remove(path);
+  public void removeFinding(String path) {
+    findingsByPath.remove(path);
   }
 
-  public boolean has(String path) {
-    return findings.containsKey(path);
+  public boolean hasFinding(String path) {
+    return findingsByPath.containsKey(path);
   }
 
   /// Turns the finding of an inert file into a note.
-  public void noteIfInert(PublishedAndExpectedFileTrees sides, String path, String member) {
-    findings.computeIfPresent(
-        member,
-        (_, finding) -> NeverLoadedFileDetector.is(sides, path) ? finding.asNote() : finding);
+  public void downgradeIfNeverLoaded(
+      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+    findingsByPath.computeIfPresent(
+        archivePath,
+        (_, finding) ->
+            NeverLoadedFileDetector.isNeverLoaded(trees, path) ? finding.asNote() : finding);
   }
 
   /// Gives their digests to the findings that have none.
-  public void identify(UnaryOperator<VerificationFinding> identifier) {
-    findings.replaceAll(
-        (_, finding) -> finding.identity().isPresent() ? finding : identifier.apply(finding));
+  public void attachMissingFingerprints(UnaryOperator<VerificationFinding> fingerprinter) {
+    findingsByPath.replaceAll(
+        (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
   }
 
   /// Where the content is not what is wrong with a file, the digest covers the finding too.
-  public static VerificationFinding identify(
+  public static VerificationFinding attachFingerprint(
       VerificationFinding finding,
-      FileTree release,
+      FileTree publishedFiles,
       String path,
-      Optional<FileContentFingerprint> source) {
-    String own =
-        release.has(finding.member()) ? release.fingerprint(finding.member()).sha256() : "";
-    boolean byContent =
-        !finding.rule().isAboutEntries()
+      Optional<FileContentFingerprint> sourceFingerprint) {
+    String publishedHash =
+        publishedFiles.hasFile(finding.path())
+            ? publishedFiles.fingerprint(finding.path()).sha256()
+            : "";
+    boolean isAboutContent =
+        !finding.type().isAboutArchiveStructure()
             && !Set.of(FindingType.LINK, FindingType.FILE_TYPE, FindingType.NOT_DECLARED_IN_COMMIT)
-                .contains(finding.rule());
-    return finding.identified(
+                .contains(finding.type());
+    return finding.withFingerprint(
         new FindingFingerprint(
             path,
-            byContent
-                ? own
+            isAboutContent
+                ? publishedHash
                 : Digest.ofUtf8(
-                        own
-                            + finding.rule()
-                            + finding.fact().map(FindingHeadlineDetail::text).orElse(""))
+                        publishedHash
+                            + finding.type()
+                            + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse(""))
                     .hash(),
-            source.map(FileContentFingerprint::sha256).orElse("")));
+            sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
 
   /// The same for a file that has one path on both sides.
-  public static VerificationFinding identify(
-      VerificationFinding finding, FileTree release, FileTree source) {
-    return identify(
+  public static VerificationFinding attachFingerprint(
+      VerificationFinding finding, FileTree publishedFiles, FileTree sourceFiles) {
+    return attachFingerprint(
         finding,
-        release,
-        finding.member(),
-        Optional.of(finding.member()).filter(source::has).map(source::fingerprint));
+        publishedFiles,
+        finding.path(),
+        Optional.of(finding.path()).filter(sourceFiles::hasFile).map(sourceFiles::fingerprint));
   }
 
   /// Findings and notes, the worst first.
-  public List<VerificationFinding> all() {
-    return findings.values().stream().sorted(VerificationFinding.WORST_FIRST).toList();
+  public List<VerificationFinding> sortedFindings() {
+    return findingsByPath.values().stream().sorted(VerificationFinding.WORST_FIRST).toList();
   }
 
   /// Adds a file that both sides have, with the changed lines for the first 50.
   ///
-  /// @param member its path in the release
-  public void changed(
-      FindingType rule, PublishedAndExpectedFileTrees sides, String path, String member) {
-    Optional<byte[]> content = sides.found.content(path);
-    Optional<byte[]> source = content.flatMap(_ -> sides.expected.content(path));
+  /// @param archivePath its path in the release
+  public void addChangedFile(
+      FindingType findingType,
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String archivePath) {
+    Optional<byte[]> publishedContent = trees.published.readBytes(path);
+    Optional<byte[]> expectedContent =
+        publishedContent.flatMap(_ -> trees.expected.readBytes(path));
     add(
         new VerificationFinding(
-                rule,
-                member,
+                findingType,
+                archivePath,
                 true,
                 true,
-                source
-                    .filter(_ -> diffs++ < MOST_DIFFS)
+                expectedContent
+                    .filter(_ -> diffCount++ < MAX_FILES_WITH_DIFF)
                     .map(bytes ->
-                        TextLineComparer.ignoringLineEnds(member, content.orElseThrow(), bytes))
-                    .filter(lines -> !lines.isEmpty())
+                        TextLineComparer.compareIgnoringLineEndings(
+                            archivePath, publishedContent.orElseThrow(), bytes))
+                    .filter(diffLines -> !diffLines.isEmpty())
                     .orElseGet(() ->
                         List.of(
-                            sizes(
-                                member,
-                                sides.found.fingerprint(path),
-                                sides.expected.fingerprint(path)))))
-            .naming(source.flatMap(bytes -> addedLine(content.orElseThrow(), bytes))));
+                            describeBinaryDifference(
+                                archivePath,
+                                trees.published.fingerprint(path),
+                                trees.expected.fingerprint(path)))))
+            .withHeadlineDetail(
+                expectedContent.flatMap(
+                    bytes -> describeFirstAddedLine(publishedContent.orElseThrow(), bytes))));
   }
 
-  private static ArchiveDifference sizes(
-      String member, FileContentFingerprint found, FileContentFingerprint expected) {
-    Function<FileContentFingerprint, String> shown =
-        file ->
-            found.size() == expected.size()
-                ? file.sha256().substring(0, 12)
-                : file.size() + " bytes";
+  private static ArchiveDifference describeBinaryDifference(
+      String archivePath, FileContentFingerprint published, FileContentFingerprint expected) {
+    Function<FileContentFingerprint, String> formatSizeOrHash =
+        fingerprint ->
+            published.size() == expected.size()
+                ? fingerprint.sha256().substring(0, 12)
+                : fingerprint.size() + " bytes";
     return new ArchiveDifference(
-        member,
+        archivePath,
         ArchiveDifference.Kind.BINARY,
-        found.sameLines(expected) ? "line ends" : found.size() == expected.size() ? "hash" : "size",
-        shown.apply(found),
-        shown.apply(expected),
+        published.equalsIgnoringLineEndings(expected)
+            ? "line ends"
+            : published.size() == expected.size() ? "hash" : "size",
+        formatSizeOrHash.apply(published),
+        formatSizeOrHash.apply(expected),
         List.of());
   }
 
   /// Adds every requirement or entry point that only one side has. Returns whether the file has
   /// any.
-  public boolean metadata(PublishedAndExpectedFileTrees sides, String path, String member) {
-    Optional<RequirementAndEntryPointComparer.Mismatch> requirements =
-        RequirementAndEntryPointComparer.requirements(sides, path);
-    Optional<RequirementAndEntryPointComparer.Mismatch> found =
-        requirements
-            .or(() -> RequirementAndEntryPointComparer.entryPoints(sides, path))
-            .filter(one -> !one.isEmpty());
-    found.ifPresent(mismatch -> {
-      List<String> all =
+  public boolean addMetadataMismatch(
+      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+    Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =
+        RequirementAndEntryPointComparer.compareRequirements(trees, path);
+    Optional<RequirementAndEntryPointComparer.MetadataMismatch> metadataMismatch =
+        requirementMismatch
+            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, path))
+            .filter(mismatch -> !mismatch.isEmpty());
+    metadataMismatch.ifPresent(mismatch -> {
+      List<String> changedEntries =
           Stream.concat(
-                  mismatch.added().stream(), mismatch.dropped().stream().map("without "::concat))
+                  mismatch.unexpectedEntries().stream(),
+                  mismatch.missingEntries().stream().map("without "::concat))
               .toList();
-      String fact =
-          shown(all.getFirst()) + (all.size() > 1 ? " and " + (all.size() - 1) + " more" : "");
-      List<String> lines =
+      String detail =
+          sanitizeDetail(changedEntries.getFirst())
+              + (changedEntries.size() > 1 ? " and " + (changedEntries.size() - 1) + " more" : "");
+      List<String> diffLines =
           Stream.concat(
-                  mismatch.added().stream().map("-"::concat),
-                  mismatch.dropped().stream().map("+"::concat))
-              .map(FindingCollector::shown)
+                  mismatch.unexpectedEntries().stream().map("-"::concat),
+                  mismatch.missingEntries().stream().map("+"::concat))
+              .map(FindingCollector::sanitizeDetail)
               .toList();
-      boolean unchecked = mismatch.computed() && mismatch.dropped().isEmpty();
+      boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
       add(
           new VerificationFinding(
-                  unchecked
+                  needsBuildToConfirm
                       ? FindingType.NOT_CHECKED
-                      : sides.project().files() instanceof CommitFileTree
+                      : trees.project().files() instanceof CommitFileTree
                           ? FindingType.NOT_DECLARED_IN_COMMIT
-                          : requirements.isPresent()
+                          : requirementMismatch.isPresent()
                               ? FindingType.REQUIREMENTS
                               : FindingType.ENTRY_POINTS,
-                  member,
-                  sides.found.has(path),
-                  !sides.found.has(path),
+                  archivePath,
+                  trees.published.hasFile(path),
+                  !trees.published.hasFile(path),
                   List.of(
                       new ArchiveDifference(
-                          member,
+                          archivePath,
                           ArchiveDifference.Kind.METADATA,
-                          requirements.isPresent() ? "requirements" : "entry points",
+                          requirementMismatch.isPresent() ? "requirements" : "entry points",
                           "",
                           "",
-                          lines)))
-              .naming(
-                  unchecked
-                      ? new FindingHeadlineDetail.Remark("only a build can confirm " + fact)
-                      : new FindingHeadlineDetail.Declaration(fact)));
+                          diffLines)))
+              .withHeadlineDetail(
+                  needsBuildToConfirm
+                      ? new FindingHeadlineDetail.Remark("only a build can confirm " + detail)
+                      : new FindingHeadlineDetail.ChangedDeclaration(detail)));
     });
-    return found.isPresent();
+    return metadataMismatch.isPresent();
   }
 
-  public static Optional<FindingHeadlineDetail> addedLine(byte[] content, byte[] source) {
-    return firstAdded(content, source)
-        .map(FindingCollector::shown)
+  public static Optional<FindingHeadlineDetail> describeFirstAddedLine(
+      byte[] publishedContent, byte[] expectedContent) {
+    return findFirstAddedLine(publishedContent, expectedContent)
+        .map(FindingCollector::sanitizeDetail)
         .map(FindingHeadlineDetail.AddedLine::new);
   }
 
-  public static Optional<String> firstAdded(byte[] content, byte[] source) {
-    String text = new String(content, UTF_8);
-    Set<String> known = new String(source, UTF_8).lines().collect(Collectors.toSet());
+  public static Optional<String> findFirstAddedLine(
+      byte[] publishedContent, byte[] expectedContent) {
+    String text = new String(publishedContent, UTF_8);
+    Set<String> expectedLines =
+        new String(expectedContent, UTF_8).lines().collect(Collectors.toSet());
     return text.indexOf(0) >= 0
         ? Optional.empty()
-        : text.lines().filter(line -> !line.isBlank() && !known.contains(line)).findFirst();
+        : text.lines().filter(line -> !line.isBlank() && !expectedLines.contains(line)).findFirst();
   }
 
-  public static String shown(String fact) {
-    return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(fact.strip(), MOST_FACT));
+  public static String sanitizeDetail(String detail) {
+    return DisplayTextSanitizer.escape(
+        DisplayTextSanitizer.truncate(detail.strip(), MAX_DETAIL_CHARS));
   }
 }

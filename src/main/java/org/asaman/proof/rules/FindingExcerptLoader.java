@@ -19,68 +19,79 @@ import org.asaman.proof.tree.FileTree;
 
 /// Adds the text of suspicious files to their findings. The worst findings get theirs first.
 public final class FindingExcerptLoader {
-  private static final int NOTE_BYTES = 1024;
+  private static final int MAX_INFORMATIONAL_EXCERPT_BYTES = 1024;
 
   private FindingExcerptLoader() {}
 
-  private interface Source {
-    Optional<byte[]> firstBytes(String path, int count) throws IOException;
+  private interface FilePrefixReader {
+    Optional<byte[]> readFirstBytes(String path, int maxBytes) throws IOException;
   }
 
-  public static List<VerificationFinding> attach(
+  public static List<VerificationFinding> attachExcerptsFromArchive(
       List<VerificationFinding> findings, FileTree wheel) {
-    return read(
+    return attachExcerpts(
         findings,
-        (path, count) -> wheel.has(path) ? Optional.of(wheel.head(path, count)) : Optional.empty());
+        (path, maxBytes) ->
+            wheel.hasFile(path)
+                ? Optional.of(wheel.readFirstBytes(path, maxBytes))
+                : Optional.empty());
   }
 
   /// Follows no link: its target could be a secret, and reports get published.
-  public static List<VerificationFinding> attachInstalled(
-      List<VerificationFinding> findings, Path packages, Path environment) {
-    return read(
+  public static List<VerificationFinding> attachExcerptsFromEnvironment(
+      List<VerificationFinding> findings, Path sitePackages, Path environmentRoot) {
+    return attachExcerpts(
         findings,
-        (path, count) -> {
-          Path file = packages.resolve(path);
+        (path, maxBytes) -> {
+          Path file = sitePackages.resolve(path);
           if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-              || !file.toRealPath().startsWith(environment.toRealPath())) {
+              || !file.toRealPath().startsWith(environmentRoot.toRealPath())) {
             return Optional.empty();
           }
           try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(in.readNBytes(count));
+            return Optional.of(in.readNBytes(maxBytes));
           }
         });
   }
 
-  private static List<VerificationFinding> read(List<VerificationFinding> findings, Source source) {
-    List<VerificationFinding> shown = new ArrayList<>();
-    int left = FileTextExcerpt.WHEEL_KIB << 10;
+  private static List<VerificationFinding> attachExcerpts(
+      List<VerificationFinding> findings, FilePrefixReader reader) {
+    List<VerificationFinding> findingsWithExcerpts = new ArrayList<>();
+    int remainingBytes = FileTextExcerpt.MAX_KIB_PER_WHEEL << 10;
     for (VerificationFinding finding :
         findings.stream().sorted(VerificationFinding.WORST_FIRST).toList()) {
-      int limit = Math.min(left, finding.isNote() ? NOTE_BYTES : FileTextExcerpt.FILE_KIB << 10);
-      Optional<byte[]> text = text(finding, source, limit + 1);
-      shown.add(finding.showing(text.map(bytes -> excerpt(bytes, limit))));
-      left -= Math.min(limit, text.map(bytes -> bytes.length).orElse(0));
+      int maxBytes =
+          Math.min(
+              remainingBytes,
+              finding.isNote()
+                  ? MAX_INFORMATIONAL_EXCERPT_BYTES
+                  : FileTextExcerpt.MAX_KIB_PER_FILE << 10);
+      Optional<byte[]> excerptBytes = readExcerptBytes(finding, reader, maxBytes + 1);
+      findingsWithExcerpts.add(
+          finding.withExcerpt(excerptBytes.map(bytes -> createExcerpt(bytes, maxBytes))));
+      remainingBytes -= Math.min(maxBytes, excerptBytes.map(bytes -> bytes.length).orElse(0));
     }
-    return List.copyOf(shown);
+    return List.copyOf(findingsWithExcerpts);
   }
 
-  private static Optional<byte[]> text(VerificationFinding finding, Source source, int count) {
+  private static Optional<byte[]> readExcerptBytes(
+      VerificationFinding finding, FilePrefixReader reader, int maxBytes) {
     // A note on a file that both sides have shows its changed lines.
-    if (!finding.differs() && !(finding.isNote() && !finding.expected())) {
+    if (!finding.isMismatch() && !(finding.isNote() && !finding.existsInReference())) {
       return Optional.empty();
     }
     // Python runs the other lines of a .pth file that holds a NUL byte.
     return ExceptionTranslator.read(
-            finding.member(), () -> source.firstBytes(finding.member(), count))
+            finding.path(), () -> reader.readFirstBytes(finding.path(), maxBytes))
         .filter(bytes ->
-            (FileExecutionRisk.isSiteFile(finding.member())
-                    && finding.role() == FileExecutionRisk.STARTUP)
-                || FileContentClassifier.text(bytes).indexOf(0) < 0);
+            (FileExecutionRisk.isPthOrStartFile(finding.path())
+                    && finding.executionRisk() == FileExecutionRisk.STARTUP)
+                || FileContentClassifier.decodeLatin1(bytes).indexOf(0) < 0);
   }
 
-  private static FileTextExcerpt excerpt(byte[] bytes, int limit) {
+  private static FileTextExcerpt createExcerpt(byte[] bytes, int maxBytes) {
     return new FileTextExcerpt(
-        new String(bytes, 0, Math.min(limit, bytes.length), UTF_8).lines().toList(),
-        bytes.length > limit);
+        new String(bytes, 0, Math.min(maxBytes, bytes.length), UTF_8).lines().toList(),
+        bytes.length > maxBytes);
   }
 }

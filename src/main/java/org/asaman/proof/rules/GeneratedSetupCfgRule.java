@@ -14,55 +14,60 @@ import org.asaman.proof.tree.FileTree;
 /// The `setup.cfg` that setuptools writes into each sdist: the commit's options, and the tags of
 /// the version.
 final class GeneratedSetupCfgRule implements HarmlessDifferenceRule {
-  private static final Set<String> TAGS = Set.of("tag_build", "tag_date", "tag_svn_revision");
+  private static final Set<String> VERSION_TAG_OPTIONS =
+      Set.of("tag_build", "tag_date", "tag_svn_revision");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (!path.equals("setup.cfg")
-        || !sides.project().mayUseSetuptools()
-        || sides.found.content(path).isEmpty()
-        || IniFile.isAmbiguous(sides.found.text(path))) {
+        || !trees.project().mayUseSetuptools()
+        || trees.published.readBytes(path).isEmpty()
+        || IniFile.isAmbiguous(trees.published.readText(path))) {
       return false;
     }
-    Optional<IniFile> found = IniFile.parse(sides.found.text(path));
-    String version = found.flatMap(file -> file.option("metadata", "version")).orElse("");
-    Optional<IniFile> expected = IniFile.parse(withTaggedVersion(sides, version));
-    if (found.isEmpty()
-        || expected.isEmpty()
-        || !comments(sides.expected).containsAll(comments(sides.found))) {
+    Optional<IniFile> publishedConfig = IniFile.parse(trees.published.readText(path));
+    String version =
+        publishedConfig.flatMap(config -> config.option("metadata", "version")).orElse("");
+    Optional<IniFile> expectedConfig = IniFile.parse(readExpectedConfigWithVersion(trees, version));
+    if (publishedConfig.isEmpty()
+        || expectedConfig.isEmpty()
+        || !readCommentLines(trees.expected).containsAll(readCommentLines(trees.published))) {
       return false;
     }
-    Set<String> free =
-        TAGS.stream()
-            .filter(tag ->
-                found
+    Set<String> ignoredTagOptions =
+        VERSION_TAG_OPTIONS.stream()
+            .filter(tagOption ->
+                publishedConfig
                     .get()
-                    .option("egg_info", tag)
+                    .option("egg_info", tagOption)
                     .map(value ->
-                        value.equals("0") || sides.release().version().toString().endsWith(value))
+                        value.equals("0") || trees.release().version().toString().endsWith(value))
                     .orElse(true))
             .collect(Collectors.toSet());
-    return options(found.get(), free).equals(options(expected.get(), free));
+    return flattenOptions(publishedConfig.get(), ignoredTagOptions)
+        .equals(flattenOptions(expectedConfig.get(), ignoredTagOptions));
   }
 
-  private static String withTaggedVersion(PublishedAndExpectedFileTrees sides, String version) {
-    String text = sides.expected.text("setup.cfg");
-    return sides
+  private static String readExpectedConfigWithVersion(
+      PublishedAndExpectedFileTrees trees, String version) {
+    String text = trees.expected.readText("setup.cfg");
+    return trees
         .project()
         .metadata()
         .version()
-        .filter(old ->
-            VersionFromGitTagRule.isNew(sides, version)
-                && VersionFromGitTagRule.outweighs(sides.project(), old))
-        .map(old ->
+        .filter(committedVersion ->
+            VersionFromGitTagRule.isReleaseVersion(trees, version)
+                && VersionFromGitTagRule.tagOverridesVersion(trees.project(), committedVersion))
+        .map(committedVersion ->
             text.replaceFirst(
-                "(?m)^version *= *" + Pattern.quote(old) + "$", "version = " + version))
+                "(?m)^version *= *" + Pattern.quote(committedVersion) + "$",
+                "version = " + version))
         .orElse(text);
   }
 
   /// setuptools adds no comment.
-  private static Set<String> comments(FileTree tree) {
-    return tree.text("setup.cfg")
+  private static Set<String> readCommentLines(FileTree tree) {
+    return tree.readText("setup.cfg")
         .lines()
         .map(String::strip)
         .filter(line -> line.startsWith("#") || line.startsWith(";"))
@@ -71,20 +76,22 @@ final class GeneratedSetupCfgRule implements HarmlessDifferenceRule {
 
   /// Older versions write the names of options in lower case. That matters where they name
   /// packages.
-  private static Map<List<String>, String> options(IniFile file, Set<String> free) {
-    Map<List<String>, String> all = new HashMap<>();
-    file.sections()
+  private static Map<List<String>, String> flattenOptions(
+      IniFile config, Set<String> ignoredTagOptions) {
+    Map<List<String>, String> valuesBySectionAndName = new HashMap<>();
+    config
+        .sections()
         .forEach((section, options) ->
             options.forEach((name, value) -> {
-              if (!(section.equals("egg_info") && free.contains(name))) {
-                all.merge(
+              if (!(section.equals("egg_info") && ignoredTagOptions.contains(name))) {
+                valuesBySectionAndName.merge(
                     List.of(
                         section,
                         section.startsWith("options.") ? name : name.toLowerCase(Locale.ROOT)),
                     value,
-                    (one, other) -> one + "\0" + other);
+                    (firstValue, secondValue) -> firstValue + "\0" + secondValue);
               }
             }));
-    return all;
+    return valuesBySectionAndName;
   }
 }

@@ -21,49 +21,52 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// The `setup.py` that older versions of Poetry and flit add. It may only pass constants to
 /// `setup()`. Without a build script neither backend runs it, so it grants nothing.
 final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
-  private static final Pattern KEYS =
+  private static final Pattern ALLOWED_KEYWORD_PATTERN =
       Pattern.compile(
           "name|version|description|long_description|author|author_email|maintainer|maintainer_email|url|packages|package_data|package_dir|py_modules|modules|install_requires|extras_require|entry_points|python_requires");
-  private static final Set<Kind> CONSTANT =
+  private static final Set<Kind> LITERAL_NODE_KINDS =
       EnumSet.of(Kind.STRING, Kind.LIST, Kind.DICT, Kind.PAIR);
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (!path.equals("setup.py")
-        || !sides.isAdded(path)
-        || sides.isInstalled(path)
-        || sides.project().plan().isOpen()
-        || !sides.project().uses("poetry-core", "flit-core")) {
+        || !trees.isAdded(path)
+        || trees.isInstalled(path)
+        || trees.project().predictedContents().isIncomplete()
+        || !trees.project().usesAnyBackend("poetry-core", "flit-core")) {
       return false;
     }
-    String text = sides.found.text(path);
+    String text = trees.published.readText(path);
     return PythonParser.parse(text)
         .filter(_ -> !text.replace("\r\n", "\n").contains("\r"))
-        .flatMap(script -> arguments(script.children()))
+        .flatMap(script -> parseSetupArguments(script.children()))
         .filter(arguments ->
             arguments.entrySet().stream()
-                .allMatch(argument -> isDeclared(sides, argument.getKey(), argument.getValue())))
+                .allMatch(argument ->
+                    isAllowedSetupArgument(trees, argument.getKey(), argument.getValue())))
         .isPresent();
   }
 
   /// Empty unless the script is an import, assignments and one call.
-  private static Optional<Map<String, PythonAstNode>> arguments(List<PythonAstNode> statements) {
+  private static Optional<Map<String, PythonAstNode>> parseSetupArguments(
+      List<PythonAstNode> statements) {
     if (statements.size() < 2
         || statements.getFirst().kind() != Kind.IMPORT
         || !(statements.getFirst().text() + " " + statements.getFirst().child(0).text())
             .matches("setup (setuptools|distutils\\.core)\\.setup")) {
       return Optional.empty();
     }
-    Map<String, PythonAstNode> names = new HashMap<>();
+    Map<String, PythonAstNode> variables = new HashMap<>();
     for (PythonAstNode statement : statements.subList(1, statements.size() - 1)) {
       if (statement.kind() != Kind.ASSIGN
           || !statement.text().isEmpty()
           || statement.children().size() != 2
           || statement.child(0).kind() != Kind.NAME
           || !statement.child(1).walk().stream()
-              .allMatch(node -> CONSTANT.contains(node.kind()) || node.kind() == Kind.NAME)
+              .allMatch(
+                  node -> LITERAL_NODE_KINDS.contains(node.kind()) || node.kind() == Kind.NAME)
           || statement.child(0).text().equals("setup")
-          || names.put(statement.child(0).text(), statement.child(1)) != null) {
+          || variables.put(statement.child(0).text(), statement.child(1)) != null) {
         return Optional.empty();
       }
     }
@@ -73,23 +76,23 @@ final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
         || !call.child(0).text().equals("setup")) {
       return Optional.empty();
     }
-    UnaryOperator<PythonAstNode> value =
-        node -> node.kind() == Kind.NAME ? names.getOrDefault(node.text(), node) : node;
+    UnaryOperator<PythonAstNode> resolveVariable =
+        node -> node.kind() == Kind.NAME ? variables.getOrDefault(node.text(), node) : node;
     Map<String, PythonAstNode> arguments = new HashMap<>();
     for (PythonAstNode argument : call.children().subList(1, call.children().size())) {
       if (argument.kind() == Kind.KEYWORD) {
-        arguments.put(argument.text(), value.apply(argument.child(0)));
+        arguments.put(argument.text(), resolveVariable.apply(argument.child(0)));
       } else if (argument.kind() == Kind.UNPACK
           && call.children().size() == 2
           && argument.child(0).kind() == Kind.NAME
-          && value.apply(argument.child(0)).kind() == Kind.DICT) {
-        value
+          && resolveVariable.apply(argument.child(0)).kind() == Kind.DICT) {
+        resolveVariable
             .apply(argument.child(0))
             .children()
             .forEach(pair ->
                 arguments.put(
                     pair.child(0).kind() == Kind.STRING ? pair.child(0).text() : "",
-                    value.apply(pair.child(1))));
+                    resolveVariable.apply(pair.child(1))));
       } else {
         return Optional.empty();
       }
@@ -98,49 +101,50 @@ final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
   }
 
   /// Whoever runs the script by hand must get nothing that the commit does not declare.
-  private static boolean isDeclared(
-      PublishedAndExpectedFileTrees sides, String key, PythonAstNode value) {
-    if (!KEYS.matcher(key).matches()
-        || !(value.walk().stream().allMatch(node -> CONSTANT.contains(node.kind()))
+  private static boolean isAllowedSetupArgument(
+      PublishedAndExpectedFileTrees trees, String keyword, PythonAstNode value) {
+    if (!ALLOWED_KEYWORD_PATTERN.matcher(keyword).matches()
+        || !(value.walk().stream().allMatch(node -> LITERAL_NODE_KINDS.contains(node.kind()))
             || (value.kind() == Kind.NAME && value.text().equals("None")))) {
       return false;
     }
-    DeclaredProjectMetadata declared = sides.project().metadata();
-    Stream<String> strings =
-        (value.kind() == Kind.DICT && !key.equals("install_requires")
+    DeclaredProjectMetadata declaredMetadata = trees.project().metadata();
+    Stream<String> stringLiterals =
+        (value.kind() == Kind.DICT && !keyword.equals("install_requires")
                 ? value.children().stream().map(pair -> pair.child(1))
                 : Stream.of(value))
             .flatMap(node -> node.walk().stream())
             .filter(node -> node.kind() == Kind.STRING)
             .map(PythonAstNode::text);
-    return switch (key) {
+    return switch (keyword) {
       case "install_requires", "extras_require" ->
-          strings
-              .map(line -> DeclaredRequirement.parse(line).target())
+          stringLiterals
+              .map(line -> DeclaredRequirement.parse(line).requiredPackage())
               .allMatch(
-                  declared.requirements().possible().stream()
-                          .map(DeclaredRequirement::target)
+                  declaredMetadata.requirements().possibleItems().stream()
+                          .map(DeclaredRequirement::requiredPackage)
                           .collect(Collectors.toSet())
                       ::contains);
       case "entry_points" ->
-          strings
+          stringLiterals
               .map(line -> line.replace(" ", ""))
               .allMatch(
-                  declared.entryPoints().possible().stream()
+                  declaredMetadata.entryPoints().possibleItems().stream()
                           .map(line -> line.substring(line.indexOf(']') + 1).replace(" ", ""))
                           .collect(Collectors.toSet())
                       ::contains);
       case "package_dir" ->
-          strings
-              .map(ArchiveMemberPaths::asFolder)
+          stringLiterals
+              .map(ArchiveMemberPaths::toDirectoryPath)
               .allMatch(
-                  sides.project().plan().files().values().stream()
-                          .flatMap(entry -> ArchiveMemberPaths.above(entry.source()).stream())
+                  trees.project().predictedContents().files().values().stream()
+                          .flatMap(entry ->
+                              ArchiveMemberPaths.ancestorDirectories(entry.sourcePath()).stream())
                           .collect(Collectors.toSet())
                       ::contains);
       case "version" ->
-          strings.allMatch(
-              version -> Version.tryParse(version).equals(Optional.of(sides.release().version())));
+          stringLiterals.allMatch(
+              version -> Version.tryParse(version).equals(Optional.of(trees.release().version())));
       default -> true;
     };
   }

@@ -20,17 +20,17 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// Recognises the version files of setuptools-scm, hatch, PDM and versioneer. Such a file is code,
 /// so every statement must come from their templates, or from the project's own.
 final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
-  private static final int MOST_BYTES = 4096;
-  private static final String NAMES =
+  private static final int MAX_FILE_BYTES = 4096;
+  private static final String VERSION_VARIABLE_REGEX =
       "(?:__)?(?:version|VERSION|version_tuple|version_info|commit_id)(?:__)?";
-  private static final Pattern VERSION =
+  private static final Pattern VERSION_ASSIGNMENT_PATTERN =
       Pattern.compile(
           "(?:(?:__version__|version|VERSION)(?:: str)? ?= ?){1,3}(['\"])([\\w.+!-]+)\\1(?:  # type: str)?");
-  private static final Pattern TUPLE =
+  private static final Pattern TUPLE_ASSIGNMENT_PATTERN =
       Pattern.compile(
           "(?:(?:__)?version_(?:tuple|info)(?:__)? = ){1,2}\\(((?:(?:\\d++|'[\\w.+!]++'|\"[\\w.+]++\")(?:, ?)?){1,9})\\)"
               + "(?:  # type: [Tt]uple\\Q[int | str, ...]\\E)?");
-  private static final Pattern FIXED =
+  private static final Pattern BOILERPLATE_LINE_PATTERN =
       Pattern.compile(
           String.join(
               "|",
@@ -40,11 +40,12 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
               "else:",
               " {4}from typing import (Tuple|Union|Tuple, Union)",
               " {4}(VERSION_TUPLE|COMMIT_ID) = (object|\\QTuple[Union[int, str], ...]\\E|Union\\[str, None])",
-              NAMES + ": (str|str \\| None|VERSION_TUPLE|COMMIT_ID|\\Qtuple[int | str, ...]\\E)",
+              VERSION_VARIABLE_REGEX
+                  + ": (str|str \\| None|VERSION_TUPLE|COMMIT_ID|\\Qtuple[int | str, ...]\\E)",
               "__commit_id__ = commit_id = (None|'[gh]?[0-9a-f]{4,64}')"));
-  private static final Pattern EXPORTS =
-      Pattern.compile("(?m)^__all__ = \\[(\\s*\"" + NAMES + "\",?){1,9}\\s*]$");
-  private static final Pattern VERSIONEER =
+  private static final Pattern EXPORT_LIST_PATTERN =
+      Pattern.compile("(?m)^__all__ = \\[(\\s*\"" + VERSION_VARIABLE_REGEX + "\",?){1,9}\\s*]$");
+  private static final Pattern VERSIONEER_FILE_PATTERN =
       Pattern.compile(
           """
           import json
@@ -58,104 +59,111 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
            {4}return json\\.loads\\(version_json\\)\
           """);
 
-  private static final Pattern LIKE_CODE =
+  private static final Pattern CODE_LIKE_TEXT_PATTERN =
       Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
 
   /// Another encoding, such as UTF-7, can turn a comment into code.
-  private static final Pattern UNSAFE = Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
+  private static final Pattern UNSAFE_ENCODING_PATTERN =
+      Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
 
   /// The trusted settings must name the file, and it must hide no other module. Only Python takes
   /// `#` for a comment, and only Python or a plain text may hold the version.
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    if (SetuptoolsScmTemplateMatcher.gives(sides, path)) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (SetuptoolsScmTemplateMatcher.matchesRenderedTemplate(trees, path)) {
       return true;
     }
-    String name = ArchiveMemberPaths.name(path);
-    if (!name.matches("[^.]+(\\.(py|txt))?")
-        || FileExecutionRisk.runsAtStart(name)
-        || !sides.foundIs(
+    String fileName = ArchiveMemberPaths.fileName(path);
+    if (!fileName.matches("[^.]+(\\.(py|txt))?")
+        || FileExecutionRisk.runsAtPythonStartup(fileName)
+        || !trees.publishedContentMatches(
             path,
             content ->
-                version(content).equals(Optional.of(sides.release().version()))
-                    && (name.endsWith(".py")
-                        ? FileContentClassifier.text(content).contains("=")
-                        : !FileContentClassifier.text(content).contains("#")))) {
+                parseVersionFile(content).equals(Optional.of(trees.release().version()))
+                    && (fileName.endsWith(".py")
+                        ? FileContentClassifier.decodeLatin1(content).contains("=")
+                        : !FileContentClassifier.decodeLatin1(content).contains("#")))) {
       return false;
     }
-    PredictedWheelContents plan = sides.project().plan();
-    if (!isNamed(sides, path) || sides.shadows(path) || hasFreeText(sides, path)) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    if (!isConfiguredVersionFile(trees, path)
+        || trees.shadowsModuleOrPackage(path)
+        || hasCodeInNewComments(trees, path)) {
       return false;
     }
-    return sides.expected.has(path)
-        ? sides
+    return trees.expected.hasFile(path)
+        ? trees
             .expected
-            .content(path)
-            .filter(old ->
-                FileContentClassifier.text(old).contains("def git_versions_from_keywords(")
-                    ? sides.found.text(path).contains("\ndef get_versions():")
-                    : version(old).isPresent()
-                        && names(sides.found.text(path))
-                            .containsAll(names(FileContentClassifier.text(old))))
+            .readBytes(path)
+            .filter(expectedContent ->
+                FileContentClassifier.decodeLatin1(expectedContent)
+                        .contains("def git_versions_from_keywords(")
+                    ? trees.published.readText(path).contains("\ndef get_versions():")
+                    : parseVersionFile(expectedContent).isPresent()
+                        && findVersionVariableNames(trees.published.readText(path))
+                            .containsAll(
+                                findVersionVariableNames(
+                                    FileContentClassifier.decodeLatin1(expectedContent))))
             .isPresent()
-        : sides.link == FileTreeComparisonKind.SOURCE
-            || plan.owns(path)
+        : trees.comparisonKind == FileTreeComparisonKind.SOURCE
+            || predictedContents.isInstalledPathInPackage(path)
             || path.matches("_\\w*version\\w*\\.py");
   }
 
   /// Whether a new comment or docstring holds more than prose. Build scripts cut a line out of such
   /// a file, and run it.
-  static boolean hasFreeText(PublishedAndExpectedFileTrees sides, String path) {
-    String text = sides.found.text(path);
-    String old = sides.expected.has(path) ? sides.expected.text(path) : "";
-    Set<String> known = old.lines().collect(Collectors.toSet());
+  static boolean hasCodeInNewComments(PublishedAndExpectedFileTrees trees, String path) {
+    String publishedText = trees.published.readText(path);
+    String expectedText = trees.expected.hasFile(path) ? trees.expected.readText(path) : "";
+    Set<String> expectedLines = expectedText.lines().collect(Collectors.toSet());
     Stream<String> comments =
-        text.lines()
+        publishedText
+            .lines()
             .filter(line ->
-                sides.link == FileTreeComparisonKind.SOURCE
+                trees.comparisonKind == FileTreeComparisonKind.SOURCE
                     && line.contains("#")
-                    && !known.contains(line))
+                    && !expectedLines.contains(line))
             .map(line -> line.substring(line.indexOf('#')));
     Stream<String> docstrings =
-        PythonParser.parse(text).stream()
+        PythonParser.parse(publishedText).stream()
             .flatMap(script -> script.children().stream())
             .filter(statement -> statement.kind() == PythonAstNode.Kind.STRING)
             .map(PythonAstNode::text);
     return Stream.concat(comments, docstrings)
-        .filter(free -> !old.contains(free))
-        .anyMatch(LIKE_CODE.asPredicate());
+        .filter(commentText -> !expectedText.contains(commentText))
+        .anyMatch(CODE_LIKE_TEXT_PATTERN.asPredicate());
   }
 
   /// Whether the trusted settings name the file.
-  static boolean isNamed(PublishedAndExpectedFileTrees sides, String path) {
-    PredictedWheelContents plan = sides.project().plan();
+  static boolean isConfiguredVersionFile(PublishedAndExpectedFileTrees trees, String path) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
     return Stream.of(
             Optional.of(path),
-            sides.link == FileTreeComparisonKind.SOURCE
+            trees.comparisonKind == FileTreeComparisonKind.SOURCE
                 ? Optional.of(path.replaceFirst("^src/", ""))
-                : plan.source(path))
+                : predictedContents.findSourcePath(path))
         .flatMap(Optional::stream)
-        .anyMatch(plan::isVersionFile);
+        .anyMatch(predictedContents::isVersionFile);
   }
 
   /// The names under which a module offers the version. Without one, an import fails.
-  private static Set<String> names(String text) {
-    return VERSION
+  private static Set<String> findVersionVariableNames(String text) {
+    return VERSION_ASSIGNMENT_PATTERN
         .matcher(text.replaceAll("#.*", ""))
         .results()
-        .flatMap(found -> Stream.of(found.group().replace(": str", "").split(" ?= ?")))
+        .flatMap(assignment -> Stream.of(assignment.group().replace(": str", "").split(" ?= ?")))
         .filter(name -> name.matches("\\w+"))
         .collect(Collectors.toSet());
   }
 
   /// The version that a file states; empty if it holds anything else.
-  private static Optional<Version> version(byte[] content) {
-    String text = FileContentClassifier.withLf(content);
-    if (content.length > MOST_BYTES || UNSAFE.matcher(text).find()) {
+  private static Optional<Version> parseVersionFile(byte[] content) {
+    String text = FileContentClassifier.decodeLatin1WithLf(content);
+    if (content.length > MAX_FILE_BYTES || UNSAFE_ENCODING_PATTERN.matcher(text).find()) {
       return Optional.empty();
     }
     List<String> lines =
-        EXPORTS
+        EXPORT_LIST_PATTERN
             .matcher(text)
             .replaceFirst("")
             .lines()
@@ -163,20 +171,20 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
                 !line.isBlank()
                     && !(line.startsWith("#") && !line.startsWith("#!") && !line.contains("'''")))
             .toList();
-    Matcher versioneer = VERSIONEER.matcher(String.join("\n", lines));
-    if (versioneer.matches()) {
-      return Version.tryParse(versioneer.group(1));
+    Matcher versioneerMatcher = VERSIONEER_FILE_PATTERN.matcher(String.join("\n", lines));
+    if (versioneerMatcher.matches()) {
+      return Version.tryParse(versioneerMatcher.group(1));
     }
     Set<String> versions = new HashSet<>();
     List<String> tuples = new ArrayList<>();
     for (String line : lines) {
-      Matcher version = VERSION.matcher(line);
-      Matcher tuple = TUPLE.matcher(line);
-      if (version.matches()) {
-        versions.add(version.group(2));
-      } else if (tuple.matches()) {
-        tuples.add(tuple.group(1));
-      } else if (!FIXED.matcher(line).matches()) {
+      Matcher versionMatcher = VERSION_ASSIGNMENT_PATTERN.matcher(line);
+      Matcher tupleMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(line);
+      if (versionMatcher.matches()) {
+        versions.add(versionMatcher.group(2));
+      } else if (tupleMatcher.matches()) {
+        tuples.add(tupleMatcher.group(1));
+      } else if (!BOILERPLATE_LINE_PATTERN.matcher(line).matches()) {
         return Version.tryParse(text.strip());
       }
     }
@@ -186,7 +194,8 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
                 && tuples.stream()
                     .allMatch(tuple ->
                         version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))
-                            || SetuptoolsScmTemplateMatcher.isTuple(version, "(" + tuple + ")")))
+                            || SetuptoolsScmTemplateMatcher.matchesVersionTuple(
+                                version, "(" + tuple + ")")))
         .findFirst()
         .flatMap(Version::tryParse);
   }

@@ -16,68 +16,77 @@ import org.asaman.proof.tree.FileContentFingerprint;
 
 /// What a checkout or `git archive` makes of a file, by the commit's `.gitattributes`.
 final class GitAttributesConversionRule implements HarmlessDifferenceRule {
-  private static final Pattern LFS_POINTER =
+  private static final Pattern LFS_POINTER_PATTERN =
       Pattern.compile("version \\S+/spec/v1\noid sha256:([0-9a-f]{64})\nsize (\\d{1,18})\n");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.found.has(path)
-        || !sides.expected.has(path)
-        || !(sides.project().files() instanceof CommitFileTree commit)) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.published.hasFile(path)
+        || !trees.expected.hasFile(path)
+        || !(trees.project().files() instanceof CommitFileTree commit)) {
       return false;
     }
-    GitAttributes attributes = sides.project().attributes();
-    String source = sides.source(path).orElse("");
-    if (source.isEmpty()) {
+    GitAttributes attributes = trees.project().gitAttributes();
+    String sourcePath = trees.findSourcePath(path).orElse("");
+    if (sourcePath.isEmpty()) {
       return false;
     }
-    if (attributes.value(source, "filter").equals(Optional.of("lfs"))) {
-      Matcher pointer = LFS_POINTER.matcher(commit.text(source));
-      FileContentFingerprint found = sides.found.fingerprint(path);
-      return pointer.matches()
-          && pointer.group(1).equals(found.sha256())
-          && Long.parseLong(pointer.group(2)) == found.size();
+    if (attributes.findValue(sourcePath, "filter").equals(Optional.of("lfs"))) {
+      Matcher lfsPointerMatcher = LFS_POINTER_PATTERN.matcher(commit.readText(sourcePath));
+      FileContentFingerprint publishedFingerprint = trees.published.fingerprint(path);
+      return lfsPointerMatcher.matches()
+          && lfsPointerMatcher.group(1).equals(publishedFingerprint.sha256())
+          && Long.parseLong(lfsPointerMatcher.group(2)) == publishedFingerprint.size();
     }
-    Optional<String> encoding = attributes.value(source, "working-tree-encoding");
-    boolean crlf =
-        attributes.value(source, "eol").equals(Optional.of("crlf"))
-            && !attributes.value(source, "text").equals(Optional.of("false"));
-    boolean ident = attributes.isSet(source, "ident");
-    boolean filled = attributes.isSet(source, "export-subst");
-    return (crlf || ident || filled || encoding.isPresent())
-        && sides.both(
+    Optional<String> encoding = attributes.findValue(sourcePath, "working-tree-encoding");
+    boolean usesCrlf =
+        attributes.findValue(sourcePath, "eol").equals(Optional.of("crlf"))
+            && !attributes.findValue(sourcePath, "text").equals(Optional.of("false"));
+    boolean expandsIdKeyword = attributes.isSet(sourcePath, "ident");
+    boolean usesExportSubst = attributes.isSet(sourcePath, "export-subst");
+    return (usesCrlf || expandsIdKeyword || usesExportSubst || encoding.isPresent())
+        && trees.bothContentsMatch(
             path,
-            (content, stored) -> {
-              String found = FileContentClassifier.text(content);
-              String text = FileContentClassifier.text(stored);
-              String identified =
-                  ident ? text.replace("$Id$", "$Id: " + commit.id(source) + " $") : text;
+            (publishedContent, committedContent) -> {
+              String publishedText = FileContentClassifier.decodeLatin1(publishedContent);
+              String committedText = FileContentClassifier.decodeLatin1(committedContent);
+              String textWithExpandedId =
+                  expandsIdKeyword
+                      ? committedText.replace("$Id$", "$Id: " + commit.blobId(sourcePath) + " $")
+                      : committedText;
               return Stream.concat(
-                      Stream.of(identified),
-                      Stream.of(identified.replaceAll("\r?\n", "\r\n"))
+                      Stream.of(textWithExpandedId),
+                      Stream.of(textWithExpandedId.replaceAll("\r?\n", "\r\n"))
                           .filter(_ ->
-                              text.indexOf(0) < 0
-                                  && (crlf || LineEndingDifferenceRule.isIndifferent(path))))
-                  .flatMap(one ->
-                      encoding.map(name -> encoded(one, name)).orElseGet(() -> Stream.of(one)))
-                  .anyMatch(one ->
-                      one.equals(found)
-                          || (filled
-                              && new GitExportSubstMatcher(commit.commit()).fills(one, found)));
+                              committedText.indexOf(0) < 0
+                                  && (usesCrlf
+                                      || LineEndingDifferenceRule.isLineEndingInsensitive(path))))
+                  .flatMap(candidateText ->
+                      encoding
+                          .map(encodingName -> encodeForWorkingTree(candidateText, encodingName))
+                          .orElseGet(() -> Stream.of(candidateText)))
+                  .anyMatch(candidateText ->
+                      candidateText.equals(publishedText)
+                          || (usesExportSubst
+                              && new GitExportSubstMatcher(commit.commit())
+                                  .matchesExpansion(candidateText, publishedText)));
             });
   }
 
   /// Git stores such a text as UTF-8. The machine chooses the order of bytes, unless the name does.
-  private static Stream<String> encoded(String stored, String encoding) {
-    String name = encoding.toUpperCase(Locale.ROOT);
-    boolean anyOrder = name.matches("UTF-?(16|32)");
+  private static Stream<String> encodeForWorkingTree(String committedText, String encoding) {
+    String encodingName = encoding.toUpperCase(Locale.ROOT);
+    boolean isByteOrderUnspecified = encodingName.matches("UTF-?(16|32)");
     String text =
-        (anyOrder || name.endsWith("-BOM") ? "\uFEFF" : "")
-            + new String(stored.getBytes(ISO_8859_1), UTF_8);
-    return (anyOrder ? Stream.of(name + "LE", name + "BE") : Stream.of(name.replace("-BOM", "")))
-        .flatMap(one ->
-            Stream.ofNullable(Charset.forName(one.replaceFirst("^UTF(?=\\d)", "UTF-"), null)))
+        (isByteOrderUnspecified || encodingName.endsWith("-BOM") ? "\uFEFF" : "")
+            + new String(committedText.getBytes(ISO_8859_1), UTF_8);
+    return (isByteOrderUnspecified
+            ? Stream.of(encodingName + "LE", encodingName + "BE")
+            : Stream.of(encodingName.replace("-BOM", "")))
+        .flatMap(charsetName ->
+            Stream.ofNullable(
+                Charset.forName(charsetName.replaceFirst("^UTF(?=\\d)", "UTF-"), null)))
         .filter(Charset::canEncode)
-        .map(charset -> FileContentClassifier.text(text.getBytes(charset)));
+        .map(charset -> FileContentClassifier.decodeLatin1(text.getBytes(charset)));
   }
 }

@@ -14,68 +14,83 @@ import org.asaman.engine.source.git.GitCommitTree;
 /// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
 /// others depend on the publisher's tags and branches, and may hold nothing but their names.
 record GitExportSubstMatcher(GitCommitTree commit) {
-  private static final int MOST_PLACEHOLDERS = 50;
-  private static final Pattern FORMAT = Pattern.compile("\\$Format:([^$]{0,500}+)\\$");
-  private static final Pattern PLACEHOLDER =
+  private static final int MAX_PLACEHOLDERS = 50;
+  private static final Pattern FORMAT_DIRECTIVE_PATTERN =
+      Pattern.compile("\\$Format:([^$]{0,500}+)\\$");
+  private static final Pattern PLACEHOLDER_OR_TEXT_PATTERN =
       Pattern.compile("%(\\([^)]*+\\)|x\\p{XDigit}{2}|[ac].|.)|[^%]++");
-  private static final String NAME = "\\w[\\w./+#@-]{0,100}";
+  private static final String REF_NAME_REGEX = "\\w[\\w./+#@-]{0,100}";
 
-  /// Whether `found` is the template with all of its places filled in.
-  boolean fills(String template, String found) {
-    List<MatchResult> formats = FORMAT.matcher(template).results().toList();
-    if (formats.stream().flatMap(one -> PLACEHOLDER.matcher(one.group(1)).results()).count()
-        > MOST_PLACEHOLDERS) {
+  /// Whether `publishedText` is the template with all of its places filled in.
+  boolean matchesExpansion(String template, String publishedText) {
+    List<MatchResult> directives = FORMAT_DIRECTIVE_PATTERN.matcher(template).results().toList();
+    if (directives.stream()
+            .flatMap(directive -> PLACEHOLDER_OR_TEXT_PATTERN.matcher(directive.group(1)).results())
+            .count()
+        > MAX_PLACEHOLDERS) {
       return false;
     }
-    int from = 0;
-    int at = 0;
-    for (MatchResult format : formats) {
-      String before = template.substring(from, format.start());
-      Matcher value =
+    int templateOffset = 0;
+    int publishedOffset = 0;
+    for (MatchResult directive : directives) {
+      String literalPrefix = template.substring(templateOffset, directive.start());
+      Matcher expansionMatcher =
           Pattern.compile(
-                  PLACEHOLDER
-                      .matcher(format.group(1))
+                  PLACEHOLDER_OR_TEXT_PATTERN
+                      .matcher(directive.group(1))
                       .results()
-                      .map(part -> pattern(part.group()))
+                      .map(formatToken -> buildExpansionRegex(formatToken.group()))
                       .collect(Collectors.joining()))
-              .matcher(found);
-      if (!found.startsWith(before, at)
-          || !value.region(at + before.length(), found.length()).lookingAt()) {
+              .matcher(publishedText);
+      if (!publishedText.startsWith(literalPrefix, publishedOffset)
+          || !expansionMatcher
+              .region(publishedOffset + literalPrefix.length(), publishedText.length())
+              .lookingAt()) {
         return false;
       }
-      from = format.end();
-      at = value.end();
+      templateOffset = directive.end();
+      publishedOffset = expansionMatcher.end();
     }
-    return found.substring(at).equals(template.substring(from));
+    return publishedText.substring(publishedOffset).equals(template.substring(templateOffset));
   }
 
-  private String pattern(String part) {
-    if (part.startsWith("%(describe")) {
+  private String buildExpansionRegex(String formatToken) {
+    if (formatToken.startsWith("%(describe")) {
       // Git fills in only one of these in an archive, and none before 2.32.
       return "(?>%s|%s-\\d{1,6}-g%s|%s|)"
-          .formatted(Pattern.quote(part), NAME, shortened(commit.commit()), tags());
+          .formatted(
+              Pattern.quote(formatToken),
+              REF_NAME_REGEX,
+              buildAbbreviatedIdRegex(commit.commit()),
+              buildTagRegex());
     }
-    return switch (part) {
-      case "%d" -> "(?: \\(" + refs() + "\\))?+";
-      case "%D" -> "(?:" + refs() + ")?+";
+    return switch (formatToken) {
+      case "%d" -> "(?: \\(" + buildRefListRegex() + "\\))?+";
+      case "%D" -> "(?:" + buildRefListRegex() + ")?+";
       case "%h", "%t", "%p" ->
           Stream.of(
-                  commit.expandPlaceholder(part.toUpperCase(Locale.ROOT)).orElseThrow().split(" "))
-              .map(GitExportSubstMatcher::shortened)
+                  commit
+                      .expandPlaceholder(formatToken.toUpperCase(Locale.ROOT))
+                      .orElseThrow()
+                      .split(" "))
+              .map(GitExportSubstMatcher::buildAbbreviatedIdRegex)
               .collect(Collectors.joining(" "));
       // Git 2.45 changed how it writes UTC.
       case "%cI", "%aI" ->
           commit
-              .expandPlaceholder(part)
+              .expandPlaceholder(formatToken)
               .orElseThrow()
               .replaceFirst("(Z|\\+00:00)$", "(?:Z|+00:00)")
               .replace("+", "\\+");
       default ->
-          Pattern.quote(part.startsWith("%") ? commit.expandPlaceholder(part).orElse(part) : part);
+          Pattern.quote(
+              formatToken.startsWith("%")
+                  ? commit.expandPlaceholder(formatToken).orElse(formatToken)
+                  : formatToken);
     };
   }
 
-  private String tags() {
+  private String buildTagRegex() {
     return commit.tags().stream()
         .sorted(Comparator.comparingInt(String::length).reversed())
         .limit(200)
@@ -84,17 +99,18 @@ record GitExportSubstMatcher(GitCommitTree commit) {
   }
 
   /// Tools take the version from the tags. The branches of that day are gone.
-  private String refs() {
-    String ref = "(?>tag: " + tags() + "|(?!tag: )(?:HEAD -> )?+" + NAME + ")";
-    return ref + "(?:, " + ref + "){0,50}+";
+  private String buildRefListRegex() {
+    String refRegex =
+        "(?>tag: " + buildTagRegex() + "|(?!tag: )(?:HEAD -> )?+" + REF_NAME_REGEX + ")";
+    return refRegex + "(?:, " + refRegex + "){0,50}+";
   }
 
   /// The start of an id, with at least four digits.
-  private static String shortened(String id) {
-    return id.isEmpty()
+  private static String buildAbbreviatedIdRegex(String objectId) {
+    return objectId.isEmpty()
         ? ""
-        : IntStream.rangeClosed(4, id.length()).boxed().toList().reversed().stream()
-            .map(length -> id.substring(0, length))
+        : IntStream.rangeClosed(4, objectId.length()).boxed().toList().reversed().stream()
+            .map(length -> objectId.substring(0, length))
             .collect(Collectors.joining("|", "(?>", ")"));
   }
 }

@@ -13,54 +13,63 @@ import org.asaman.proof.tree.FileTree;
 
 /// The same text data, which one side has packed with gzip.
 final class GzippedTextFileRule implements HarmlessDifferenceRule {
-  private static final Pattern DATA =
+  private static final Pattern TEXT_DATA_PATH_PATTERN =
       Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/|\\.data/scripts/).*\\.(json|txt|csv|tsv|xml)");
-  private static final int HAS_NAME = 8;
-  private static final int HEADER = 10;
+  private static final int GZIP_FLAG_FNAME = 8;
+  private static final int GZIP_HEADER_BYTES = 10;
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    String plain = path.replaceFirst("\\.gz$", "");
-    String packed = plain + ".gz";
-    if (sides.isAdded(packed) && sides.expected.has(plain)) {
-      return (path.equals(packed) || (sides.isDropped(plain) && isData(sides.expected, plain)))
-          && unpacksTo(sides.found, packed, sides.expected.fingerprint(plain));
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    String uncompressedPath = path.replaceFirst("\\.gz$", "");
+    String gzipPath = uncompressedPath + ".gz";
+    if (trees.isAdded(gzipPath) && trees.expected.hasFile(uncompressedPath)) {
+      return (path.equals(gzipPath)
+              || (trees.isMissing(uncompressedPath)
+                  && isTextDataFile(trees.expected, uncompressedPath)))
+          && decompressesTo(
+              trees.published, gzipPath, trees.expected.fingerprint(uncompressedPath));
     }
-    return sides.isAdded(plain)
-        && sides.isDropped(packed)
-        && isData(sides.found, plain)
-        && unpacksTo(sides.expected, packed, sides.found.fingerprint(plain));
+    return trees.isAdded(uncompressedPath)
+        && trees.isMissing(gzipPath)
+        && isTextDataFile(trees.published, uncompressedPath)
+        && decompressesTo(trees.expected, gzipPath, trees.published.fingerprint(uncompressedPath));
   }
 
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    return sides.source(path.replaceFirst("\\.gz$", "")).or(() -> sides.source(path + ".gz"));
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    return trees
+        .findSourcePath(path.replaceFirst("\\.gz$", ""))
+        .or(() -> trees.findSourcePath(path + ".gz"));
   }
 
-  private static boolean isData(FileTree tree, String path) {
-    return DATA.matcher(path).matches() && FileContentClassifier.isPlainText(tree.head(path, 4096));
+  private static boolean isTextDataFile(FileTree tree, String path) {
+    return TEXT_DATA_PATH_PATTERN.matcher(path).matches()
+        && FileContentClassifier.isPlainText(tree.readFirstBytes(path, 4096));
   }
 
   /// Refuses comments and extra fields in the header, and anything after the data.
-  private static boolean unpacksTo(FileTree tree, String path, FileContentFingerprint plain) {
-    byte[] head = tree.head(path, HEADER + 256);
-    if (head.length < HEADER
-        || (head[3] != 0
-            && (head[3] != HAS_NAME || FileContentClassifier.text(head).indexOf(0, HEADER) < 0))) {
+  private static boolean decompressesTo(
+      FileTree tree, String path, FileContentFingerprint expectedFingerprint) {
+    byte[] headerBytes = tree.readFirstBytes(path, GZIP_HEADER_BYTES + 256);
+    if (headerBytes.length < GZIP_HEADER_BYTES
+        || (headerBytes[3] != 0
+            && (headerBytes[3] != GZIP_FLAG_FNAME
+                || FileContentClassifier.decodeLatin1(headerBytes).indexOf(0, GZIP_HEADER_BYTES)
+                    < 0))) {
       return false;
     }
-    try (InputStream packed = new BufferedInputStream(tree.open(path));
-        InputStream in = new GzipCompressorInputStream(packed)) {
-      FileContentFingerprint content =
+    try (InputStream compressedStream = new BufferedInputStream(tree.open(path));
+        InputStream decompressedStream = new GzipCompressorInputStream(compressedStream)) {
+      FileContentFingerprint actualFingerprint =
           FileContentFingerprint.of(
               BoundedInputStream.builder()
-                  .setInputStream(in)
-                  .setMaxCount(2 * plain.size() + 1)
+                  .setInputStream(decompressedStream)
+                  .setMaxCount(2 * expectedFingerprint.size() + 1)
                   .get());
-      return (DATA.matcher(path.replaceFirst("\\.gz$", "")).matches()
-              ? content.sameLines(plain)
-              : content.equals(plain))
-          && packed.read() < 0;
+      return (TEXT_DATA_PATH_PATTERN.matcher(path.replaceFirst("\\.gz$", "")).matches()
+              ? actualFingerprint.equalsIgnoringLineEndings(expectedFingerprint)
+              : actualFingerprint.equals(expectedFingerprint))
+          && compressedStream.read() < 0;
     } catch (IOException _) {
       return false;
     }

@@ -7,10 +7,10 @@ interface HarmlessDifferenceRule {
   /// Whether the difference is harmless.
   ///
   /// @param path a file that one side lacks, or that the two have with different content
-  boolean explains(PublishedAndExpectedFileTrees sides, String path);
+  boolean isHarmless(PublishedAndExpectedFileTrees trees, String path);
 
   /// The file of the source that an explained file comes from.
-  default Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    return sides.source(path);
+  default Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    return trees.findSourcePath(path);
   }
 }

@@ -8,42 +8,42 @@ import org.asaman.proof.model.FindingType;
 /// The harmless differences, in the order in which they are tried. Whatever none of these explains
 /// is a finding.
 public final class HarmlessDifferenceRuleRegistry {
-  static final List<NamedHarmlessDifferenceRule> ALL =
+  static final List<NamedHarmlessDifferenceRule> RULES =
       List.of(
           new NamedHarmlessDifferenceRule(
               "own-record",
               FindingType.RECORD,
-              FileTreeComparisonKind.WHEELS,
-              DistInfoAndEggInfoFileRules::isOwnRecord),
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
+              DistInfoAndEggInfoFileRules::isRecordConfinedToWheel),
           new NamedHarmlessDifferenceRule(
               "wheel-file",
               FindingType.WHEEL_TAGS,
-              FileTreeComparisonKind.WHEELS,
-              DistInfoAndEggInfoFileRules::isWheelFile),
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
+              DistInfoAndEggInfoFileRules::isStandardWheelMetadata),
           new NamedHarmlessDifferenceRule(
               "sbom",
               FindingType.SBOM,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               DistInfoAndEggInfoFileRules::isSbom),
           new NamedHarmlessDifferenceRule(
               "build-note",
               FindingType.BUILD_NOTE,
-              FileTreeComparisonKind.WHEELS,
-              DistInfoAndEggInfoFileRules::isBuildNote),
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
+              DistInfoAndEggInfoFileRules::isHarmlessBuildMetadata),
           new NamedHarmlessDifferenceRule(
               "declared-requirements",
               FindingType.METADATA,
               FileTreeComparisonKind.ALL,
-              RequirementAndEntryPointComparer::hasRequirements),
+              RequirementAndEntryPointComparer::hasExpectedRequirements),
           new NamedHarmlessDifferenceRule(
               "declared-entry-points",
               FindingType.ENTRY_POINTS_FORMAT,
               FileTreeComparisonKind.ALL,
-              RequirementAndEntryPointComparer::hasEntryPoints),
+              RequirementAndEntryPointComparer::hasExpectedEntryPoints),
           new NamedHarmlessDifferenceRule(
               "source-document",
               FindingType.SOURCE_DOCUMENT,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               new DistInfoDocumentRule()),
           new NamedHarmlessDifferenceRule(
               "line-ends",
@@ -64,14 +64,17 @@ public final class HarmlessDifferenceRuleRegistry {
               "dropped-tool-file",
               FindingType.HIDDEN_FILE,
               FileTreeComparisonKind.ALL,
-              DevToolMarkerFileRules::isDroppedToolFile),
+              DevToolMarkerFileRules::isMissingDevToolFile),
           new NamedHarmlessDifferenceRule(
               "empty-marker",
               FindingType.EMPTY_MARKER,
               FileTreeComparisonKind.ALL,
-              DevToolMarkerFileRules::isAddedEmpty),
+              DevToolMarkerFileRules::isAddedEmptyMarker),
           new NamedHarmlessDifferenceRule(
-              "gzip", FindingType.GZIP, FileTreeComparisonKind.WHEELS, new GzippedTextFileRule()),
+              "gzip",
+              FindingType.GZIP,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
+              new GzippedTextFileRule()),
           new NamedHarmlessDifferenceRule(
               "version-file",
               FindingType.TEMPLATE,
@@ -80,7 +83,7 @@ public final class HarmlessDifferenceRuleRegistry {
           new NamedHarmlessDifferenceRule(
               "filled-template",
               FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               new TemplateGeneratedFileRule()),
           new NamedHarmlessDifferenceRule(
               "version-module",
@@ -95,28 +98,28 @@ public final class HarmlessDifferenceRuleRegistry {
           new NamedHarmlessDifferenceRule(
               "script-interpreter",
               FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               new RewrittenShebangRule()),
           new NamedHarmlessDifferenceRule(
               "delvewheel-loader",
               FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               new DelvewheelPatchRule()),
           new NamedHarmlessDifferenceRule(
               "written-file",
               FindingType.TEMPLATE,
-              FileTreeComparisonKind.WHEELS,
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
               new GeneratedBoilerplateFileRule()),
           new NamedHarmlessDifferenceRule(
               "namespace-init",
               FindingType.UNUSED_FILE,
               FileTreeComparisonKind.ALL,
-              HarmlessMissingFileRules::isOfNamespace),
+              HarmlessMissingFileRules::isMissingNamespaceInit),
           new NamedHarmlessDifferenceRule(
               "unused-file",
               FindingType.UNUSED_FILE,
-              FileTreeComparisonKind.WHEELS,
-              HarmlessMissingFileRules::isUnused),
+              FileTreeComparisonKind.WHEEL_COMPARISONS,
+              HarmlessMissingFileRules::isMissingTestOrBuildHelper),
           new NamedHarmlessDifferenceRule(
               "declared-machine-code",
               FindingType.BUILT_CODE,
@@ -131,17 +134,17 @@ public final class HarmlessDifferenceRuleRegistry {
               "pure-fallback",
               FindingType.PURE_FALLBACK,
               Set.of(FileTreeComparisonKind.REBUILD),
-              RebuiltMachineCodeRules::isLeftOutOfPureWheel),
+              RebuiltMachineCodeRules::isOmittedFromPureWheel),
           new NamedHarmlessDifferenceRule(
               "other-compiler",
               FindingType.OTHER_COMPILER,
               Set.of(FileTreeComparisonKind.REBUILD),
-              RebuiltMachineCodeRules::isOfOtherCompiler),
+              RebuiltMachineCodeRules::mayDifferOnlyByCompiler),
           new NamedHarmlessDifferenceRule(
               "egg-info-note",
               FindingType.BUILD_NOTE,
               Set.of(FileTreeComparisonKind.SOURCE),
-              DistInfoAndEggInfoFileRules::isEggNote),
+              DistInfoAndEggInfoFileRules::isHarmlessEggInfoFile),
           new NamedHarmlessDifferenceRule(
               "setup-cfg",
               FindingType.TEMPLATE,
@@ -171,15 +174,20 @@ public final class HarmlessDifferenceRuleRegistry {
   private HarmlessDifferenceRuleRegistry() {}
 
   /// Why a difference is harmless.
-  public record Explanation(String name, FindingType rule, Optional<String> source) {}
+  public record RuleMatch(String ruleName, FindingType findingType, Optional<String> sourcePath) {}
 
-  public static Optional<Explanation> explain(PublishedAndExpectedFileTrees sides, String path) {
-    if (sides.isDisguised(path)) {
+  public static Optional<RuleMatch> findMatchingRule(
+      PublishedAndExpectedFileTrees trees, String path) {
+    if (trees.isAddedWithAmbiguousPath(path)) {
       return Optional.empty();
     }
-    return ALL.stream()
-        .filter(rule -> rule.links().contains(sides.link) && rule.check().explains(sides, path))
+    return RULES.stream()
+        .filter(rule ->
+            rule.comparisonKinds().contains(trees.comparisonKind)
+                && rule.rule().isHarmless(trees, path))
         .findFirst()
-        .map(rule -> new Explanation(rule.name(), rule.kind(), rule.check().source(sides, path)));
+        .map(rule ->
+            new RuleMatch(
+                rule.name(), rule.findingType(), rule.rule().findSourcePath(trees, path)));
   }
 }

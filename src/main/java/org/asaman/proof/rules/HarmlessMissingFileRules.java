@@ -10,7 +10,7 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// A file that the wheel may lack, as the package does the same without it.
 final class HarmlessMissingFileRules {
-  private static final Pattern NAMESPACE =
+  private static final Pattern NAMESPACE_DECLARATION_PATTERN =
       Pattern.compile(
           "(try : |except ImportError : |pass |from pkgutil import extend_path |import (pkgutil|pkg_resources) "
               + "|__path__ = ((pkgutil|__import__ \\( 'pkgutil' \\)) \\. )?extend_path \\( __path__ , __name__ \\) "
@@ -19,55 +19,64 @@ final class HarmlessMissingFileRules {
   private HarmlessMissingFileRules() {}
 
   /// An `__init__.py` that only declares a namespace. A folder without one is a namespace too.
-  static boolean isOfNamespace(PublishedAndExpectedFileTrees sides, String path) {
+  static boolean isMissingNamespaceInit(PublishedAndExpectedFileTrees trees, String path) {
     if (!path.endsWith("/__init__.py")
-        || !sides.isDropped(path)
-        || !sides.found.hasFolder(ArchiveMemberPaths.folder(path))
-        || sides.rivals(path).findAny().isPresent()
-        || sides.expected.content(path).isEmpty()) {
+        || !trees.isMissing(path)
+        || !trees.published.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
+        || trees.findOtherFilesForModule(path).findAny().isPresent()
+        || trees.expected.readBytes(path).isEmpty()) {
       return false;
     }
     try {
-      List<String> words =
-          PythonTokenizer.tokenize(sides.expected.text(path)).stream()
+      List<String> tokenTexts =
+          PythonTokenizer.tokenize(trees.expected.readText(path)).stream()
               .dropWhile(token -> token.kind() == PythonToken.Kind.STRING)
               .map(token ->
                   token.kind() == PythonToken.Kind.STRING ? "'" + token.text() + "'" : token.text())
-              .filter(word -> !word.isEmpty())
+              .filter(tokenText -> !tokenText.isEmpty())
               .toList();
-      return words.isEmpty()
-          ? path.equals(ArchiveMemberPaths.top(path) + "__init__.py")
-              && !sides.isProjectName(ArchiveMemberPaths.topName(path))
-              && sides.expected.below(ArchiveMemberPaths.folder(path)).stream()
-                  .allMatch(other ->
-                      other.equals(path)
-                          || !ArchiveMemberPaths.folder(other)
-                              .equals(ArchiveMemberPaths.folder(path)))
-          : NAMESPACE.matcher(String.join(" ", words) + " ").matches();
+      return tokenTexts.isEmpty()
+          ? path.equals(ArchiveMemberPaths.topLevelDirectory(path) + "__init__.py")
+              && !trees.isProjectName(ArchiveMemberPaths.topLevelName(path))
+              && trees.expected.pathsUnder(ArchiveMemberPaths.parentDirectory(path)).stream()
+                  .allMatch(otherPath ->
+                      otherPath.equals(path)
+                          || !ArchiveMemberPaths.parentDirectory(otherPath)
+                              .equals(ArchiveMemberPaths.parentDirectory(path)))
+          : NAMESPACE_DECLARATION_PATTERN.matcher(String.join(" ", tokenTexts) + " ").matches();
     } catch (IllegalArgumentException _) {
       return false;
     }
   }
 
   /// A test, or a private package that serves the build. No other module may name it.
-  static boolean isUnused(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.isDropped(path) || path.startsWith(".") || FileExecutionRisk.runsAtStart(path)) {
+  static boolean isMissingTestOrBuildHelper(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.isMissing(path)
+        || path.startsWith(".")
+        || FileExecutionRisk.runsAtPythonStartup(path)) {
       return false;
     }
-    Optional<String> test = FileExecutionRisk.testName(path);
-    if (test.isPresent()) {
-      PythonImportScanner imports = sides.imports.get();
-      String own = ArchiveMemberPaths.name(ArchiveMemberPaths.module(path).orElse(""));
+    Optional<String> testName = FileExecutionRisk.findTestModuleName(path);
+    if (testName.isPresent()) {
+      PythonImportScanner importScanner = trees.expectedImports.get();
+      String moduleName =
+          ArchiveMemberPaths.fileName(ArchiveMemberPaths.toModulePath(path).orElse(""));
       // A test that stays may serve the package, so it must not import this one either.
-      return !imports.reach(
-              test.get(), "test", other -> FileExecutionRisk.testName(other).isPresent())
-          && (own.isEmpty() || !sides.keptImports.get().reach(own, "", _ -> false));
+      return !importScanner.mayImport(
+              testName.get(),
+              "test",
+              otherPath -> FileExecutionRisk.findTestModuleName(otherPath).isPresent())
+          && (moduleName.isEmpty()
+              || !trees.publishedImports.get().mayImport(moduleName, "", _ -> false));
     }
-    String folder = ArchiveMemberPaths.folder(path);
-    String name = ArchiveMemberPaths.name(ArchiveMemberPaths.normal(folder));
-    return name.matches("_+(setup|build)\\w*")
-        && !sides.found.hasFolder(folder)
-        && sides.project().code().names(name)
-        && !sides.imports.get().reach(name, name, other -> other.startsWith(folder));
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    String packageName = ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(directory));
+    return packageName.matches("_+(setup|build)\\w*")
+        && !trees.published.hasDirectory(directory)
+        && trees.project().buildScripts().referencesPathSegment(packageName)
+        && !trees
+            .expectedImports
+            .get()
+            .mayImport(packageName, packageName, otherPath -> otherPath.startsWith(directory));
   }
 }

@@ -13,71 +13,79 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// A file that can reach neither the build nor the installed code, such as a leftover among the
 /// docs. Changed code never is one, not even a test.
 final class HarmlessStrayFileRule implements HarmlessDifferenceRule {
-  private static final Pattern DEVELOPMENT =
+  private static final Pattern DEV_TOOL_DIRECTORY_PATTERN =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
 
   /// Some version of an installer or a backend may read these.
-  private static final Pattern SETTINGS =
+  private static final Pattern BUILD_CONFIG_PATH_PATTERN =
       Pattern.compile(
           "(?is)[^/]*\\.(toml|cfg|conf|ini|in)(\\..*)?|(.*/)?(\\.(git|hg).*|PKG-INFO|\\.\\w*ignore)|build/.*");
 
   /// Backends and their plug-ins load these by name, in any case of letters.
-  private static final Pattern LOADED =
+  private static final Pattern BACKEND_LOADED_PATH_PATTERN =
       Pattern.compile(
           "(?iu)(-info|\\.eggs?|\\.egg-link)(/|$)|^\\.(pdm-build|cargo|(git|hg)(ignore|attributes|modules|_archival\\.txt)?)(/|$)");
 
-  private static final Set<String> LOCKS =
+  private static final Set<String> LOCK_FILE_NAMES =
       PackageManager.lockAdapters()
           .filter(LockFileAdapter::isLockIgnoredByBuilds)
           .map(LockFileAdapter::lockName)
           .collect(Collectors.toUnmodifiableSet());
-  private static final Pattern PLAIN_TOOLS =
+  private static final Pattern KNOWN_BUILD_TOOL_PATTERN =
       Pattern.compile(
           "hatchling|hatch-vcs|hatch-fancy-pypi-readme|flit-core|poetry-core|pdm-backend|uv-build|setuptools(-scm)?|wheel");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    StaticallyAnalyzedProject project = sides.project();
-    String top = path.split("/", 2)[0];
-    if (!sides.found.has(path)
-        || sides.isInstalled(path)
-        || FileExecutionRisk.isSiteFile(path)
-        || LOADED.matcher(path).find()
-        || project.code().mayUse(top)) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    StaticallyAnalyzedProject project = trees.project();
+    String topLevelName = path.split("/", 2)[0];
+    if (!trees.published.hasFile(path)
+        || trees.isInstalled(path)
+        || FileExecutionRisk.isPthOrStartFile(path)
+        || BACKEND_LOADED_PATH_PATTERN.matcher(path).find()
+        || project.buildScripts().mayReferTo(topLevelName)) {
       return false;
     }
-    boolean text = sides.foundIs(path, FileContentClassifier::isPlainText);
-    boolean described =
+    boolean isPlainText = trees.publishedContentMatches(path, FileContentClassifier::isPlainText);
+    boolean isProjectReadme =
         project.pyproject().tableAt("project").isString("readme")
-            && ArchiveMemberPaths.normal(project.pyproject().tableAt("project").string("readme"))
+            && ArchiveMemberPaths.normalize(project.pyproject().tableAt("project").string("readme"))
                 .equals(path);
-    if (!sides.isAdded(path)
-        && (described
-            || !text
-            || !(LOCKS.contains(path) || path.endsWith(".md") || path.endsWith(".rst")))) {
+    if (!trees.isAdded(path)
+        && (isProjectReadme
+            || !isPlainText
+            || !(LOCK_FILE_NAMES.contains(path)
+                || path.endsWith(".md")
+                || path.endsWith(".rst")))) {
       return false;
     }
-    if (ArchiveMemberPaths.isDocument(path)) {
-      return text;
+    if (ArchiveMemberPaths.isDocumentName(path)) {
+      return isPlainText;
     }
-    if (project.read().contains(path) || project.plan().isInPackage(path)) {
+    if (project.settingsPaths().contains(path)
+        || project.predictedContents().isSourcePathInPackage(path)) {
       return false;
     }
     // Only plug-ins read a lock or another tool's settings, and they must be build requirements.
-    boolean plain =
-        !project.plan().isOpen()
-            && project.code().files().isEmpty()
-            && project.tools().allMatch(PLAIN_TOOLS.asMatchPredicate());
-    if (LOCKS.contains(path)) {
-      return text && plain && !project.metadata().requirements().open();
+    boolean isDeclarativeBuild =
+        !project.predictedContents().isIncomplete()
+            && project.buildScripts().entryScripts().isEmpty()
+            && project
+                .buildRequirementNames()
+                .allMatch(KNOWN_BUILD_TOOL_PATTERN.asMatchPredicate());
+    if (LOCK_FILE_NAMES.contains(path)) {
+      return isPlainText
+          && isDeclarativeBuild
+          && !project.metadata().requirements().mayHaveUnknownItems();
     }
-    return ((FileExecutionRisk.isTestOrSample(top + "/") || DEVELOPMENT.matcher(top).matches())
-            && !top.equals(path))
-        || (plain
-            && ArchiveMemberPaths.name(path).contains(".")
+    return ((FileExecutionRisk.isTestOrSample(topLevelName + "/")
+                || DEV_TOOL_DIRECTORY_PATTERN.matcher(topLevelName).matches())
+            && !topLevelName.equals(path))
+        || (isDeclarativeBuild
+            && ArchiveMemberPaths.fileName(path).contains(".")
             && FileExecutionRisk.of(path) == FileExecutionRisk.DATA
-            && !project.plan().compiled().anything()
-            && !SETTINGS.matcher(path).matches())
-        || (plain && top.startsWith("."));
+            && !project.predictedContents().compileTargets().hasAnyTarget()
+            && !BUILD_CONFIG_PATH_PATTERN.matcher(path).matches())
+        || (isDeclarativeBuild && topLevelName.startsWith("."));
   }
 }

@@ -7,53 +7,66 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// A text with CRLF for LF, or the reverse, where that changes nothing.
 final class LineEndingDifferenceRule implements HarmlessDifferenceRule {
   /// The readers of these take both line ends alike, also after a backslash.
-  private static final Pattern INDIFFERENT =
+  private static final Pattern CRLF_TOLERANT_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1|j2|jinja2?)");
 
-  private static final Pattern SHELL = Pattern.compile("(?s).*\\.(ba|z|k|c|tc|fi|da)?sh");
-  private static final Pattern CONTINUED = Pattern.compile("\\\\\r?\n|<<");
+  private static final Pattern SHELL_SCRIPT_PATTERN =
+      Pattern.compile("(?s).*\\.(ba|z|k|c|tc|fi|da)?sh");
+  private static final Pattern CONTINUATION_OR_HEREDOC_PATTERN = Pattern.compile("\\\\\r?\n|<<");
 
-  static boolean isIndifferent(String path) {
-    return INDIFFERENT.matcher(path).matches();
+  static boolean isLineEndingInsensitive(String path) {
+    return CRLF_TOLERANT_FILE_PATTERN.matcher(path).matches();
   }
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.found.has(path)
-        || !sides.expected.has(path)
-        || !sides.found.fingerprint(path).sameLines(sides.expected.fingerprint(path))) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.published.hasFile(path)
+        || !trees.expected.hasFile(path)
+        || !trees
+            .published
+            .fingerprint(path)
+            .equalsIgnoringLineEndings(trees.expected.fingerprint(path))) {
       return false;
     }
-    String first =
-        FileContentClassifier.text(sides.found.head(path, 100)).lines().findFirst().orElse("");
-    boolean shell = SHELL.matcher(path).matches() || first.matches("#!.*sh\\b.*");
-    if (sides.found.fingerprint(path).equals(sides.expected.fingerprint(path))
-        || (!shell && isIndifferent(path))) {
+    String firstLine =
+        FileContentClassifier.decodeLatin1(trees.published.readFirstBytes(path, 100))
+            .lines()
+            .findFirst()
+            .orElse("");
+    boolean isShellScript =
+        SHELL_SCRIPT_PATTERN.matcher(path).matches() || firstLine.matches("#!.*sh\\b.*");
+    if (trees.published.fingerprint(path).equals(trees.expected.fingerprint(path))
+        || (!isShellScript && isLineEndingInsensitive(path))) {
       return true;
     }
     // Git on Windows converts whole files, also the scripts that no build or user runs.
-    if (!sides.isInstalled(path)
-        && !sides.project().plan().isOpen()
-        && !sides.project().plan().compiled().anything()
-        && !sides.project().code().mayUse(ArchiveMemberPaths.name(path))
-        && sides.foundIs(
+    if (!trees.isInstalled(path)
+        && !trees.project().predictedContents().isIncomplete()
+        && !trees.project().predictedContents().compileTargets().hasAnyTarget()
+        && !trees.project().buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))
+        && trees.publishedContentMatches(
             path,
-            content -> !FileContentClassifier.text(content).replace("\r\n", "").contains("\n"))) {
+            content ->
+                !FileContentClassifier.decodeLatin1(content).replace("\r\n", "").contains("\n"))) {
       return true;
     }
     // In a shell, a backslash continues a line only before LF, and `exit` with a CR is no command.
-    boolean windows =
-        sides
-            .wheel
-            .filter(name -> name.tags().stream().allMatch(tag -> tag.platform().startsWith("win")))
+    boolean isWindowsWheel =
+        trees
+            .wheelName
+            .filter(wheelName ->
+                wheelName.tags().stream().allMatch(tag -> tag.platform().startsWith("win")))
             .isPresent();
-    return sides.foundIs(
+    return trees.publishedContentMatches(
         path,
         content -> {
-          String text = FileContentClassifier.text(content);
-          return !CONTINUED.matcher(text).find()
-              && !(shell && text.contains("\r") && sides.isInstalled(path) && !windows);
+          String text = FileContentClassifier.decodeLatin1(content);
+          return !CONTINUATION_OR_HEREDOC_PATTERN.matcher(text).find()
+              && !(isShellScript
+                  && text.contains("\r")
+                  && trees.isInstalled(path)
+                  && !isWindowsWheel);
         });
   }
 }

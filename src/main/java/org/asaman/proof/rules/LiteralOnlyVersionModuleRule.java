@@ -20,110 +20,132 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// A module that only assigns literals and states the wheel's version, where the project expects
 /// one.
 final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
-  private static final int MOST_BYTES = 8192;
+  private static final int MAX_FILE_BYTES = 8192;
 
   /// These say which build this is. Any other name may be a switch.
-  private static final Pattern DESCRIBES =
+  private static final Pattern BUILD_INFO_VARIABLE_PATTERN =
       Pattern.compile(
           "(?i)_*((full|short|base|raw|git|scm|vcs|build|release)_)?(version(_(str|string|tuple|info|full|major|minor|micro|patch))?|revision|commit(_(id|hash))?|release|branch|date|major|minor|micro|patch)_*|_*(git|build)_(hash|sha|tag|time|timestamp|describe)_*|is_released?|__all__");
 
-  private static final Pattern READ_BY_PYTHON =
+  private static final Pattern SPECIAL_MODULE_ATTRIBUTE_PATTERN =
       Pattern.compile("__(path|builtins|class|loader|spec|package|name|file|getattr|dir|cached)__");
-  private static final Pattern PLAIN = Pattern.compile("[\\w .,:+/@=~!-]{0,200}");
+  private static final Pattern SAFE_LITERAL_PATTERN = Pattern.compile("[\\w .,:+/@=~!-]{0,200}");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    Optional<Map<String, PythonAstNode>> found =
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    Optional<Map<String, PythonAstNode>> publishedVariables =
         Optional.of(path)
             .filter(_ ->
                 path.endsWith(".py")
-                    && !FileExecutionRisk.runsAtStart(ArchiveMemberPaths.name(path)))
-            .flatMap(_ -> sides.found.content(path, MOST_BYTES))
-            .flatMap(LiteralOnlyVersionModuleRule::script)
-            .flatMap(LiteralOnlyVersionModuleRule::literals)
-            .filter(names -> statesVersion(names, sides.release().version()));
-    if (found.isEmpty()
-        || GeneratedVersionFileRule.hasFreeText(sides, path)
-        || sides.shadows(path)) {
+                    && !FileExecutionRisk.runsAtPythonStartup(ArchiveMemberPaths.fileName(path)))
+            .flatMap(_ -> trees.published.readBytes(path, MAX_FILE_BYTES))
+            .flatMap(LiteralOnlyVersionModuleRule::parseModule)
+            .flatMap(LiteralOnlyVersionModuleRule::parseLiteralAssignments)
+            .filter(variables -> declaresVersion(variables, trees.release().version()));
+    if (publishedVariables.isEmpty()
+        || GeneratedVersionFileRule.hasCodeInNewComments(trees, path)
+        || trees.shadowsModuleOrPackage(path)) {
       return false;
     }
-    return sides.expected.has(path)
-        ? mayReplace(sides, path, found.get())
-        : mayAdd(sides, path, found.get());
+    return trees.expected.hasFile(path)
+        ? isAllowedReplacement(trees, path, publishedVariables.get())
+        : isAllowedNewModule(trees, path, publishedVariables.get());
   }
 
-  private static boolean mayAdd(
-      PublishedAndExpectedFileTrees sides, String path, Map<String, PythonAstNode> found) {
-    PredictedWheelContents plan = sides.project().plan();
-    boolean named = GeneratedVersionFileRule.isNamed(sides, path);
-    if (sides.link == FileTreeComparisonKind.SOURCE) {
+  private static boolean isAllowedNewModule(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      Map<String, PythonAstNode> publishedVariables) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    boolean isConfiguredVersionFile = GeneratedVersionFileRule.isConfiguredVersionFile(trees, path);
+    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
       // The build may read it.
-      return named && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate());
+      return isConfiguredVersionFile
+          && publishedVariables.keySet().stream()
+              .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate());
     }
-    if (!sides.isOwn(path) || !(named || (plan.isOpen() && !path.endsWith("/__init__.py")))) {
+    if (!trees.isInProjectPackage(path)
+        || !(isConfiguredVersionFile
+            || (predictedContents.isIncomplete() && !path.endsWith("/__init__.py")))) {
       return false;
     }
-    Set<String> taken = sides.imports.get().takenFrom(path);
+    Set<String> importedNames = trees.expectedImports.get().findNamesImportedFrom(path);
     // An optional import of anything else may be one of local settings.
-    boolean imported =
-        !taken.isEmpty()
-            && (!taken.contains("")
-                || found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate()))
-            && taken.stream()
-                .allMatch(name -> name.matches("\\*?") || DESCRIBES.matcher(name).matches());
-    return (named || imported || sides.project().code().names(ArchiveMemberPaths.name(path)))
-        && (!taken.contains("*") || found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate()));
+    boolean isImportedOnlyForBuildInfo =
+        !importedNames.isEmpty()
+            && (!importedNames.contains("")
+                || publishedVariables.keySet().stream()
+                    .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()))
+            && importedNames.stream()
+                .allMatch(name ->
+                    name.matches("\\*?") || BUILD_INFO_VARIABLE_PATTERN.matcher(name).matches());
+    return (isConfiguredVersionFile
+            || isImportedOnlyForBuildInfo
+            || trees
+                .project()
+                .buildScripts()
+                .referencesPathSegment(ArchiveMemberPaths.fileName(path)))
+        && (!importedNames.contains("*")
+            || publishedVariables.keySet().stream()
+                .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()));
   }
 
   /// Only what describes the build may change, and no name that another module uses may go.
-  private static boolean mayReplace(
-      PublishedAndExpectedFileTrees sides, String path, Map<String, PythonAstNode> found) {
-    Optional<PythonAstNode> old =
-        sides.expected.content(path).flatMap(LiteralOnlyVersionModuleRule::script);
-    if (old.isEmpty()
-        || !(GeneratedVersionFileRule.isNamed(sides, path) || sides.project().plan().isOpen())) {
+  private static boolean isAllowedReplacement(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      Map<String, PythonAstNode> publishedVariables) {
+    Optional<PythonAstNode> expectedModule =
+        trees.expected.readBytes(path).flatMap(LiteralOnlyVersionModuleRule::parseModule);
+    if (expectedModule.isEmpty()
+        || !(GeneratedVersionFileRule.isConfiguredVersionFile(trees, path)
+            || trees.project().predictedContents().isIncomplete())) {
       return false;
     }
-    Optional<Map<String, PythonAstNode>> before = literals(old.get());
-    if (before.isPresent()) {
-      return before.get().keySet().stream().anyMatch(LiteralOnlyVersionModuleRule::isVersionName)
-          && found.keySet().containsAll(before.get().keySet())
-          && found.keySet().stream()
+    Optional<Map<String, PythonAstNode>> expectedVariables =
+        parseLiteralAssignments(expectedModule.get());
+    if (expectedVariables.isPresent()) {
+      return expectedVariables.get().keySet().stream()
+              .anyMatch(LiteralOnlyVersionModuleRule::isVersionName)
+          && publishedVariables.keySet().containsAll(expectedVariables.get().keySet())
+          && publishedVariables.keySet().stream()
               .allMatch(name ->
-                  DESCRIBES.matcher(name).matches()
-                      || Objects.equals(found.get(name), before.get().get(name)));
+                  BUILD_INFO_VARIABLE_PATTERN.matcher(name).matches()
+                      || Objects.equals(
+                          publishedVariables.get(name), expectedVariables.get().get(name)));
     }
     // The build pins a module that works out the version each time.
-    return sides.link != FileTreeComparisonKind.SOURCE
-        && ArchiveMemberPaths.name(path).contains("version")
-        && sides.project().plan().isOpen()
-        && sides.project().code().names(ArchiveMemberPaths.name(path))
-        && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate())
-        && old.get().children().stream()
+    return trees.comparisonKind != FileTreeComparisonKind.SOURCE
+        && ArchiveMemberPaths.fileName(path).contains("version")
+        && trees.project().predictedContents().isIncomplete()
+        && trees.project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path))
+        && publishedVariables.keySet().stream()
+            .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate())
+        && expectedModule.get().children().stream()
             .noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
-        && sides.imports.get().takenFrom(path).stream()
-            .filter(name -> !found.containsKey(name))
-            .noneMatch(bound(old.get())::contains);
+        && trees.expectedImports.get().findNamesImportedFrom(path).stream()
+            .filter(name -> !publishedVariables.containsKey(name))
+            .noneMatch(collectBoundNames(expectedModule.get())::contains);
   }
 
   /// The names that a module sets, and `*`.
-  private static Set<String> bound(PythonAstNode script) {
-    Set<String> names = new HashSet<>(Set.of("*"));
-    for (PythonAstNode node : script.walk()) {
+  private static Set<String> collectBoundNames(PythonAstNode module) {
+    Set<String> boundNames = new HashSet<>(Set.of("*"));
+    for (PythonAstNode node : module.walk()) {
       switch (node.kind()) {
         case ASSIGN ->
             node.children()
                 .subList(0, node.children().size() - 1)
-                .forEach(target -> target.walk().forEach(part -> names.add(part.text())));
-        case IMPORT, FUNCTION, CLASS -> names.add(node.text());
+                .forEach(target -> target.walk().forEach(part -> boundNames.add(part.text())));
+        case IMPORT, FUNCTION, CLASS -> boundNames.add(node.text());
         default -> {}
       }
     }
-    names.remove("");
-    return names;
+    boundNames.remove("");
+    return boundNames;
   }
 
-  private static Optional<PythonAstNode> script(byte[] content) {
+  private static Optional<PythonAstNode> parseModule(byte[] content) {
     return PythonParser.parse(new String(content, UTF_8));
   }
 
@@ -131,25 +153,26 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
     return name.matches("(?i)_*(full_)?version(_str(ing)?)?_*");
   }
 
-  private static boolean statesVersion(Map<String, PythonAstNode> names, Version version) {
-    List<Optional<Version>> stated =
-        names.entrySet().stream()
+  private static boolean declaresVersion(Map<String, PythonAstNode> variables, Version version) {
+    List<Optional<Version>> declaredVersions =
+        variables.entrySet().stream()
             .filter(entry ->
                 isVersionName(entry.getKey())
                     && entry.getValue().kind() == PythonAstNode.Kind.STRING)
             .map(entry -> Version.tryParse(entry.getValue().text()))
             .distinct()
             .toList();
-    return stated.equals(List.of(Optional.of(version)))
-        && names.values().stream()
+    return declaredVersions.equals(List.of(Optional.of(version)))
+        && variables.values().stream()
             .flatMap(value -> value.walk().stream())
-            .allMatch(node -> PLAIN.matcher(node.text()).matches());
+            .allMatch(node -> SAFE_LITERAL_PATTERN.matcher(node.text()).matches());
   }
 
   /// The value of each name; empty if the module does anything else.
-  private static Optional<Map<String, PythonAstNode>> literals(PythonAstNode script) {
-    Map<String, PythonAstNode> names = new HashMap<>();
-    for (PythonAstNode statement : script.children()) {
+  private static Optional<Map<String, PythonAstNode>> parseLiteralAssignments(
+      PythonAstNode module) {
+    Map<String, PythonAstNode> variables = new HashMap<>();
+    for (PythonAstNode statement : module.children()) {
       if (statement.kind() == PythonAstNode.Kind.STRING) {
         continue;
       }
@@ -159,37 +182,39 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
               .text()
               .matches("__future__\\.annotations|typing\\.(Final|Tuple|Optional|Union)")
           && statement.child(0).text().endsWith("." + statement.text())
-          && !names.containsKey(statement.text())) {
+          && !variables.containsKey(statement.text())) {
         continue;
       }
       if (statement.kind() != PythonAstNode.Kind.ASSIGN || !statement.text().isEmpty()) {
         return Optional.empty();
       }
-      PythonAstNode last = statement.children().getLast();
+      PythonAstNode rightHandSide = statement.children().getLast();
       PythonAstNode value =
-          last.kind() == PythonAstNode.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
+          rightHandSide.kind() == PythonAstNode.Kind.NAME
+              ? variables.getOrDefault(rightHandSide.text(), rightHandSide)
+              : rightHandSide;
       for (PythonAstNode target :
           statement.children().subList(0, statement.children().size() - 1)) {
         // Python evaluates an annotation too.
-        PythonAstNode name =
+        PythonAstNode nameNode =
             target.kind() == PythonAstNode.Kind.BLOCK
                     && target.child(1).walk().stream()
-                        .allMatch(LiteralOnlyVersionModuleRule::isOfType)
+                        .allMatch(LiteralOnlyVersionModuleRule::isSafeAnnotationNode)
                 ? target.child(0)
                 : target;
-        if (name.kind() != PythonAstNode.Kind.NAME
-            || !name.text().matches("\\w+")
-            || READ_BY_PYTHON.matcher(name.text()).matches()
+        if (nameNode.kind() != PythonAstNode.Kind.NAME
+            || !nameNode.text().matches("\\w+")
+            || SPECIAL_MODULE_ATTRIBUTE_PATTERN.matcher(nameNode.text()).matches()
             || !value.walk().stream().allMatch(LiteralOnlyVersionModuleRule::isLiteral)) {
           return Optional.empty();
         }
-        names.put(name.text(), value);
+        variables.put(nameNode.text(), value);
       }
     }
-    return Optional.of(names);
+    return Optional.of(variables);
   }
 
-  private static boolean isOfType(PythonAstNode node) {
+  private static boolean isSafeAnnotationNode(PythonAstNode node) {
     return switch (node.kind()) {
       case SUBSCRIPT, LIST -> true;
       case OPERATOR -> node.text().equals("|");

@@ -12,109 +12,116 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// A file that nothing runs or loads. If no rule explains it, it is a note and no finding.
 public final class NeverLoadedFileDetector {
-  private static final Pattern FOR_DEVELOPERS =
+  private static final Pattern STUB_OR_COMPILER_INPUT_PATTERN =
       Pattern.compile(
           "(?s).*(\\.(pyi|pxd|pc|cmake|c|cc|cpp|cxx|h|hh|hpp|hxx|cuh|inl|ipp)|/CMakeLists\\.txt)");
-  private static final Pattern BELOW_PREFIX =
+  private static final Pattern DEVELOPMENT_DATA_PATH_PATTERN =
       Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
 
-  private static final Map<String, String> LITTER =
+  private static final Map<String, String> OS_METADATA_MAGIC_BY_NAME_REGEX =
       Map.of(
           "\\.DS_Store", "\0\0\0\1Bud1", "\\._.*", "\0\5\26\7", "Thumbs\\.db", "\320\317\21\340");
 
   private NeverLoadedFileDetector() {}
 
-  public static boolean is(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.found.has(path) || sides.isDisguised(path)) {
+  public static boolean isNeverLoaded(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.published.hasFile(path) || trees.isAddedWithAmbiguousPath(path)) {
       return false;
     }
-    if (sides.isAdded(path) && isLitter(sides, path)) {
+    if (trees.isAdded(path) && isHarmlessOsMetadataFile(trees, path)) {
       return true;
     }
-    if (sides.link == FileTreeComparisonKind.SOURCE && !sides.isAdded(path)) {
+    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE && !trees.isAdded(path)) {
       // A release job may adapt the description's links for the index.
       return path.matches("README\\.(md|rst)")
-          && isText(sides, path)
-          && !sides.isInstalled(path)
-          && !sides.project().code().mayUse(path)
-          && sides.project().pyproject().tableAt("project").isString("readme");
+          && isNonExecutableText(trees, path)
+          && !trees.isInstalled(path)
+          && !trees.project().buildScripts().mayReferTo(path)
+          && trees.project().pyproject().tableAt("project").isString("readme");
     }
-    String info = DistInfoAndEggInfoFileRules.name(sides, path);
-    if (sides.link != FileTreeComparisonKind.SOURCE && !info.isEmpty()) {
+    String metadataFileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    if (trees.comparisonKind != FileTreeComparisonKind.SOURCE && !metadataFileName.isEmpty()) {
       // pkg_resources runs what is in `scripts`.
-      return !DistInfoAndEggInfoFileRules.isReadByInstallers(info)
-          && !FileNameNormalizer.fold(info).startsWith("scripts/")
-          && isText(sides, path);
+      return !DistInfoAndEggInfoFileRules.isReadByInstallers(metadataFileName)
+          && !FileNameNormalizer.fold(metadataFileName).startsWith("scripts/")
+          && isNonExecutableText(trees, path);
     }
-    return sides.isAdded(path)
-        && isInPlace(sides, path)
-        && ((isForDevelopers(path) && isText(sides, path)) || marksHeaders(sides, path));
+    return trees.isAdded(path)
+        && isInSafeLocation(trees, path)
+        && ((isStubOrCompilerInput(path) && isNonExecutableText(trees, path))
+            || isEmptyInitInHeaderDirectory(trees, path));
   }
 
   /// What a file manager leaves beside other files. No parser takes such a start for its own
   /// format, but Python finds a zip file by its end, and imports any folder.
-  private static boolean isLitter(PublishedAndExpectedFileTrees sides, String path) {
-    String name = ArchiveMemberPaths.name(path);
+  private static boolean isHarmlessOsMetadataFile(
+      PublishedAndExpectedFileTrees trees, String path) {
+    String fileName = ArchiveMemberPaths.fileName(path);
     // Whatever reads all files with one suffix reads `._a.txt` too.
-    return !(name.startsWith("._") && !name.endsWith(".py") && sides.isInstalled(path))
-        && !FileExecutionRisk.runsAtStart(name)
-        && !path.startsWith(WheelFileTree.DATA)
-        && sides.expected.hasFolder(ArchiveMemberPaths.folder(path))
-        && hasLitterName(name)
-        && sides.foundIs(path, content -> hasLitterContent(name, content));
+    return !(fileName.startsWith("._") && !fileName.endsWith(".py") && trees.isInstalled(path))
+        && !FileExecutionRisk.runsAtPythonStartup(fileName)
+        && !path.startsWith(WheelFileTree.DATA_DIRECTORY)
+        && trees.expected.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
+        && isOsMetadataFileName(fileName)
+        && trees.publishedContentMatches(path, content -> hasOsMetadataContent(fileName, content));
   }
 
   /// Whether a file is named like a type stub, a header or another input of a compiler.
-  public static boolean isForDevelopers(String path) {
-    return FOR_DEVELOPERS.matcher(path).matches();
+  public static boolean isStubOrCompilerInput(String path) {
+    return STUB_OR_COMPILER_INPUT_PATTERN.matcher(path).matches();
   }
 
-  public static boolean hasLitterName(String name) {
-    return LITTER.keySet().stream().anyMatch(name::matches);
+  public static boolean isOsMetadataFileName(String fileName) {
+    return OS_METADATA_MAGIC_BY_NAME_REGEX.keySet().stream().anyMatch(fileName::matches);
   }
 
-  public static boolean hasLitterContent(String name, byte[] content) {
-    String text = FileContentClassifier.text(content);
+  public static boolean hasOsMetadataContent(String fileName, byte[] content) {
+    String text = FileContentClassifier.decodeLatin1(content);
     return !text.contains("PK\5\6")
-        && LITTER.entrySet().stream()
-            .anyMatch(kind -> name.matches(kind.getKey()) && text.startsWith(kind.getValue()));
+        && OS_METADATA_MAGIC_BY_NAME_REGEX.entrySet().stream()
+            .anyMatch(
+                entry -> fileName.matches(entry.getKey()) && text.startsWith(entry.getValue()));
   }
 
   /// A header in the folder of another project could replace one of that project's.
-  private static boolean isInPlace(PublishedAndExpectedFileTrees sides, String path) {
-    if (sides.link == FileTreeComparisonKind.SOURCE) {
+  private static boolean isInSafeLocation(PublishedAndExpectedFileTrees trees, String path) {
+    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
       // A build can read what an sdist adds. Only mypyc reads stubs.
-      PredictedWheelContents plan = sides.project().plan();
-      return plan.isInPackage(path)
+      PredictedWheelContents predictedContents = trees.project().predictedContents();
+      return predictedContents.isSourcePathInPackage(path)
           && (path.endsWith(".pyi")
-              ? !plan.compiled().usesMypyc()
-              : !plan.isOpen() && !plan.compiled().anything());
+              ? !predictedContents.compileTargets().usesMypyc()
+              : !predictedContents.isIncomplete()
+                  && !predictedContents.compileTargets().hasAnyTarget());
     }
-    String top = ArchiveMemberPaths.topName(path).replaceFirst("-stubs$", "");
-    return sides.isOwn(path)
+    String topLevelName = ArchiveMemberPaths.topLevelName(path).replaceFirst("-stubs$", "");
+    return trees.isInProjectPackage(path)
         || path.startsWith(".data/headers/")
         || (path.endsWith(".pyi")
-            && (sides.expected.has(top + ".py")
-                || sides.expected.has(top + "/__init__.py")
-                || sides.isProjectName(top)))
-        || (BELOW_PREFIX.matcher(path).matches()
-            && Stream.of(path.split("[/.]")).anyMatch(sides::isProjectName));
+            && (trees.expected.hasFile(topLevelName + ".py")
+                || trees.expected.hasFile(topLevelName + "/__init__.py")
+                || trees.isProjectName(topLevelName)))
+        || (DEVELOPMENT_DATA_PATH_PATTERN.matcher(path).matches()
+            && Stream.of(path.split("[/.]")).anyMatch(trees::isProjectName));
   }
 
   /// An empty `__init__.py`, in a new folder of headers.
-  private static boolean marksHeaders(PublishedAndExpectedFileTrees sides, String path) {
-    String folder = ArchiveMemberPaths.folder(path);
-    return sides.link != FileTreeComparisonKind.SOURCE
+  private static boolean isEmptyInitInHeaderDirectory(
+      PublishedAndExpectedFileTrees trees, String path) {
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    return trees.comparisonKind != FileTreeComparisonKind.SOURCE
         && path.endsWith("/__init__.py")
-        && sides.found.fingerprint(path).size() == 0
-        && !sides.expected.hasFolder(folder)
-        && !sides.shadows(path)
-        && sides.found.below(folder).stream().limit(100).anyMatch(other -> other.endsWith(".h"));
+        && trees.published.fingerprint(path).size() == 0
+        && !trees.expected.hasDirectory(directory)
+        && !trees.shadowsModuleOrPackage(path)
+        && trees.published.pathsUnder(directory).stream()
+            .limit(100)
+            .anyMatch(otherPath -> otherPath.endsWith(".h"));
   }
 
-  private static boolean isText(PublishedAndExpectedFileTrees sides, String path) {
+  private static boolean isNonExecutableText(PublishedAndExpectedFileTrees trees, String path) {
     return FileExecutionRisk.of(path) == FileExecutionRisk.DATA
-        && sides.found.fingerprint(path).text()
-        && !FileContentClassifier.isProgram(sides.found.head(path, 4));
+        && trees.published.fingerprint(path).isText()
+        && !FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4));
   }
 }

@@ -30,96 +30,103 @@ import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
 /// The two trees of a link, with the same paths. The files of a wheel are at their
-/// [WheelFileTree#installed] paths.
+/// [WheelFileTree#toInstalledLayout] paths.
 public final class PublishedAndExpectedFileTrees {
-  private static final int MOST_RIVALS = 8;
-  private static final int MOST_EQUAL = 50;
-  private static final int MOST_NAMESAKES = 2000;
+  private static final int MAX_FILES_PER_MODULE = 8;
+  private static final int MAX_SAME_CONTENT_MATCHES = 50;
+  private static final int MAX_SAME_NAME_CANDIDATES = 2000;
 
-  final FileTreeComparisonKind link;
+  final FileTreeComparisonKind comparisonKind;
 
   /// What the uploader published.
-  final FileTree found;
+  final FileTree published;
 
   /// What the trusted side gives.
   final FileTree expected;
 
-  final Optional<WheelName> wheel;
+  final Optional<WheelName> wheelName;
   private final Supplier<StaticallyAnalyzedProject> project;
-  private final Supplier<Set<String>> installedSources;
-  private final Supplier<Map<String, Set<String>>> modules = new Lazy<>(this::modules);
-  final Supplier<Map<String, List<String>>> sourcesByName =
+  private final Supplier<Set<String>> installedSourcePaths;
+  private final Supplier<Map<String, Set<String>>> pathsByModule =
+      new Lazy<>(this::indexPathsByModule);
+  final Supplier<Map<String, List<String>>> sourcePathsByFileName =
       new Lazy<>(() ->
           project().files().paths().stream()
-              .collect(Collectors.groupingBy(ArchiveMemberPaths::name)));
-  private final Supplier<Set<String>> packages = new Lazy<>(this::packages);
-  private final Supplier<Set<String>> spelledTwice = new Lazy<>(this::spelledTwice);
-  final Supplier<EggInfoMetadata> generated = new Lazy<>(() -> EggInfoMetadata.of(project()));
-  final Supplier<PythonImportScanner> imports;
-  final Supplier<PythonImportScanner> keptImports;
+              .collect(Collectors.groupingBy(ArchiveMemberPaths::fileName)));
+  private final Supplier<Set<String>> packageDirectories = new Lazy<>(this::findPackageDirectories);
+  private final Supplier<Set<String>> caseCollidingPaths = new Lazy<>(this::findCaseCollidingPaths);
+  final Supplier<EggInfoMetadata> eggInfoMetadata =
+      new Lazy<>(() -> EggInfoMetadata.read(project()));
+  final Supplier<PythonImportScanner> expectedImports;
+  final Supplier<PythonImportScanner> publishedImports;
 
   /// Whether a folder of the source has all its modules in an installed one.
-  final Map<List<String>, Boolean> wholeCopies = new HashMap<>();
+  final Map<List<String>, Boolean> completePackageCopyCache = new HashMap<>();
 
-  private final Map<String, Map<String, List<String>>> sourcesByContent = new HashMap<>();
+  private final Map<String, Map<String, List<String>>> sourcePathsByNameAndHash = new HashMap<>();
 
   private PublishedAndExpectedFileTrees(
-      FileTreeComparisonKind link,
-      FileTree found,
+      FileTreeComparisonKind comparisonKind,
+      FileTree published,
       FileTree expected,
-      Optional<WheelName> wheel,
+      Optional<WheelName> wheelName,
       Supplier<StaticallyAnalyzedProject> project,
-      List<PredictedWheelContents> plans) {
-    this.link = link;
-    this.found = found;
+      List<PredictedWheelContents> predictions) {
+    this.comparisonKind = comparisonKind;
+    this.published = published;
     this.expected = expected;
-    this.wheel = wheel;
+    this.wheelName = wheelName;
     this.project = project;
-    imports = new Lazy<>(() -> new PythonImportScanner(expected));
-    keptImports = new Lazy<>(() -> new PythonImportScanner(found));
-    installedSources =
+    expectedImports = new Lazy<>(() -> new PythonImportScanner(expected));
+    publishedImports = new Lazy<>(() -> new PythonImportScanner(published));
+    installedSourcePaths =
         new Lazy<>(() ->
-            plans.stream()
-                .flatMap(plan -> plan.files().values().stream())
-                .map(PredictedWheelContents.Entry::source)
+            predictions.stream()
+                .flatMap(prediction -> prediction.files().values().stream())
+                .map(PredictedWheelContents.PredictedFile::sourcePath)
                 .collect(Collectors.toSet()));
   }
 
   /// For the link from the commit to the sdist.
   ///
-  /// @param published is read only to learn what a build of it would install; it grants nothing
-  public static PublishedAndExpectedFileTrees ofSource(
-      StaticallyAnalyzedProject published, StaticallyAnalyzedProject commit) {
+  /// @param sdist is read only to learn what a build of it would install; it grants nothing
+  public static PublishedAndExpectedFileTrees forSdistAndCommit(
+      StaticallyAnalyzedProject sdist, StaticallyAnalyzedProject commit) {
     return new PublishedAndExpectedFileTrees(
         FileTreeComparisonKind.SOURCE,
-        published.files(),
+        sdist.files(),
         commit.files(),
         Optional.empty(),
         () -> commit,
-        List.of(published.plan(), commit.plan()));
+        List.of(sdist.predictedContents(), commit.predictedContents()));
   }
 
-  public static PublishedAndExpectedFileTrees ofContents(
-      WheelName name,
-      PathMappedFileTree wheel,
-      PathMappedFileTree planned,
-      StaticallyAnalyzedProject source) {
+  public static PublishedAndExpectedFileTrees forWheelAndPrediction(
+      WheelName wheelName,
+      PathMappedFileTree publishedFiles,
+      PathMappedFileTree predictedFiles,
+      StaticallyAnalyzedProject project) {
     return new PublishedAndExpectedFileTrees(
         FileTreeComparisonKind.CONTENTS,
-        wheel,
-        planned,
-        Optional.of(name),
-        () -> source,
-        List.of(source.plan()));
+        publishedFiles,
+        predictedFiles,
+        Optional.of(wheelName),
+        () -> project,
+        List.of(project.predictedContents()));
   }
 
-  public static PublishedAndExpectedFileTrees ofRebuild(
-      WheelName name,
-      PathMappedFileTree wheel,
-      PathMappedFileTree rebuilt,
-      Supplier<StaticallyAnalyzedProject> source) {
+  public static PublishedAndExpectedFileTrees forWheelAndRebuild(
+      WheelName wheelName,
+      PathMappedFileTree publishedFiles,
+      PathMappedFileTree rebuiltFiles,
+      Supplier<StaticallyAnalyzedProject> project) {
     return new PublishedAndExpectedFileTrees(
-        FileTreeComparisonKind.REBUILD, wheel, rebuilt, Optional.of(name), source, List.of());
+        FileTreeComparisonKind.REBUILD,
+        publishedFiles,
+        rebuiltFiles,
+        Optional.of(wheelName),
+        project,
+        List.of());
   }
 
   /// The trusted side's settings.
@@ -128,57 +135,60 @@ public final class PublishedAndExpectedFileTrees {
   }
 
   Release release() {
-    return wheel.map(WheelName::release).orElseGet(() -> project().release());
+    return wheelName.map(WheelName::release).orElseGet(() -> project().release());
   }
 
   boolean isAdded(String path) {
-    return found.has(path) && !expected.has(path);
+    return published.hasFile(path) && !expected.hasFile(path);
   }
 
   /// Whether the uploader added a file that Windows or macOS may put at another path. No rule can
   /// judge that.
-  boolean isDisguised(String path) {
+  boolean isAddedWithAmbiguousPath(String path) {
     return isAdded(path)
         && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::canAliasAnotherName)
-            || withFolders(path)
-                .anyMatch(place -> spelledTwice.get().contains(FileNameNormalizer.fold(place))));
+            || streamPathAndParents(path)
+                .anyMatch(pathPrefix ->
+                    caseCollidingPaths.get().contains(FileNameNormalizer.fold(pathPrefix))));
   }
 
-  private Set<String> spelledTwice() {
-    Set<String> seen = new HashSet<>();
-    return found.paths().stream()
-        .flatMap(PublishedAndExpectedFileTrees::withFolders)
+  private Set<String> findCaseCollidingPaths() {
+    Set<String> seenPaths = new HashSet<>();
+    return published.paths().stream()
+        .flatMap(PublishedAndExpectedFileTrees::streamPathAndParents)
         .distinct()
         .map(FileNameNormalizer::fold)
-        .filter(place -> !seen.add(place))
+        .filter(foldedPath -> !seenPaths.add(foldedPath))
         .collect(Collectors.toSet());
   }
 
-  private static Stream<String> withFolders(String path) {
-    return Stream.concat(ArchiveMemberPaths.above(path).stream(), Stream.of(path + "/"));
+  private static Stream<String> streamPathAndParents(String path) {
+    return Stream.concat(
+        ArchiveMemberPaths.ancestorDirectories(path).stream(), Stream.of(path + "/"));
   }
 
-  boolean isDropped(String path) {
-    return !found.has(path) && expected.has(path);
+  boolean isMissing(String path) {
+    return !published.hasFile(path) && expected.hasFile(path);
   }
 
   boolean isInstalled(String path) {
-    return link != FileTreeComparisonKind.SOURCE || isPlanned(path);
+    return comparisonKind != FileTreeComparisonKind.SOURCE || isPredictedToBeInstalled(path);
   }
 
-  boolean isPlanned(String source) {
-    return installedSources.get().contains(source);
+  boolean isPredictedToBeInstalled(String sourcePath) {
+    return installedSourcePaths.get().contains(sourcePath);
   }
 
   /// Whether an installed path is inside one of the project's own packages. Other projects share a
   /// namespace.
-  boolean isOwn(String path) {
+  boolean isInProjectPackage(String path) {
     return !path.startsWith(".")
-        && ArchiveMemberPaths.above(path).stream()
-            .anyMatch(folder ->
-                !folder.isEmpty()
-                    && (expected.has(folder + "__init__.py")
-                        || isProjectName(ArchiveMemberPaths.normal(folder).replace('/', '.'))));
+        && ArchiveMemberPaths.ancestorDirectories(path).stream()
+            .anyMatch(directory ->
+                !directory.isEmpty()
+                    && (expected.hasFile(directory + "__init__.py")
+                        || isProjectName(
+                            ArchiveMemberPaths.normalize(directory).replace('/', '.'))));
   }
 
   boolean isProjectName(String name) {
@@ -186,147 +196,165 @@ public final class PublishedAndExpectedFileTrees {
   }
 
   /// The files of the trusted source that have this name and, but for line ends, this content.
-  Stream<String> sourcesLike(String name, FileContentFingerprint content) {
-    return sourcesByContent
-        .computeIfAbsent(name, _ -> byContent(sourcesByName.get().getOrDefault(name, List.of())))
-        .getOrDefault(content.lines(), List.of())
+  Stream<String> findSourcesByNameAndContent(String fileName, FileContentFingerprint fingerprint) {
+    return sourcePathsByNameAndHash
+        .computeIfAbsent(
+            fileName,
+            _ -> groupByContentHash(sourcePathsByFileName.get().getOrDefault(fileName, List.of())))
+        .getOrDefault(fingerprint.normalizedSha256(), List.of())
         .stream()
-        .limit(MOST_EQUAL);
+        .limit(MAX_SAME_CONTENT_MATCHES);
   }
 
   /// The same for those that the build code names. A commit must fetch what it compares, so there
   /// the name is tested first.
-  Stream<String> namedSourcesLike(FileContentFingerprint content) {
-    FileTree files = project().files();
-    Predicate<String> named = path -> project().code().names(ArchiveMemberPaths.name(path));
-    return sourcesByContent
+  Stream<String> findReferencedSourcesByContent(FileContentFingerprint fingerprint) {
+    FileTree sourceFiles = project().files();
+    Predicate<String> isNamedInBuildScript =
+        path -> project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path));
+    return sourcePathsByNameAndHash
         .computeIfAbsent(
             "",
             _ ->
-                byContent(
-                    files.paths().stream()
-                        .filter(path -> files instanceof SdistFileTree || named.test(path))
+                groupByContentHash(
+                    sourceFiles.paths().stream()
+                        .filter(path ->
+                            sourceFiles instanceof SdistFileTree || isNamedInBuildScript.test(path))
                         .toList()))
-        .getOrDefault(content.lines(), List.of())
+        .getOrDefault(fingerprint.normalizedSha256(), List.of())
         .stream()
-        .limit(MOST_EQUAL)
-        .filter(named);
+        .limit(MAX_SAME_CONTENT_MATCHES)
+        .filter(isNamedInBuildScript);
   }
 
-  private Map<String, List<String>> byContent(List<String> paths) {
-    FileTree files = project().files();
-    files.prefetch(paths);
-    return paths.stream().collect(Collectors.groupingBy(path -> files.fingerprint(path).lines()));
+  private Map<String, List<String>> groupByContentHash(List<String> paths) {
+    FileTree sourceFiles = project().files();
+    sourceFiles.prefetch(paths);
+    return paths.stream()
+        .collect(Collectors.groupingBy(path -> sourceFiles.fingerprint(path).normalizedSha256()));
   }
 
   /// The file of the trusted source that belongs at a path.
-  public Optional<String> source(String path) {
-    return (link == FileTreeComparisonKind.SOURCE
+  public Optional<String> findSourcePath(String path) {
+    return (comparisonKind == FileTreeComparisonKind.SOURCE
             ? Optional.of(path)
-            : project().plan().source(path))
-        .filter(project().files()::has);
+            : project().predictedContents().findSourcePath(path))
+        .filter(project().files()::hasFile);
   }
 
   /// Gives a finding the digests by which a user can accept it.
   ///
-  /// @param release has the finding's member, unless that is missing
-  public VerificationFinding identify(VerificationFinding finding, FileTree release, String path) {
-    FileTree files = project().files();
+  /// @param publishedArchive has the finding's member, unless that is missing
+  public VerificationFinding attachFingerprint(
+      VerificationFinding finding, FileTree publishedArchive, String path) {
+    FileTree sourceFiles = project().files();
     // A decision holds only while the build writes the same there, or in the module that the file
     // hides.
-    Optional<FileContentFingerprint> built =
-        link != FileTreeComparisonKind.REBUILD
+    Optional<FileContentFingerprint> rebuiltFingerprint =
+        comparisonKind != FileTreeComparisonKind.REBUILD
             ? Optional.empty()
             : Optional.of(path)
-                .filter(expected::has)
-                .or(() -> hidden(path))
+                .filter(expected::hasFile)
+                .or(() -> findShadowedModule(path))
                 .map(expected::fingerprint);
-    return RequirementAndEntryPointComparer.digest(this, path)
-        .map(lines -> finding.identified(new FindingFingerprint(path, lines, "")))
+    return RequirementAndEntryPointComparer.hashMismatch(this, path)
+        .map(
+            mismatchHash -> finding.withFingerprint(new FindingFingerprint(path, mismatchHash, "")))
         .orElseGet(() ->
-            FindingCollector.identify(
+            FindingCollector.attachFingerprint(
                 finding,
-                release,
+                publishedArchive,
                 path,
-                built
-                    .or(() -> source(path).map(files::fingerprint))
-                    .or(() -> hidden(path).map(expected::fingerprint))));
+                rebuiltFingerprint
+                    .or(() -> findSourcePath(path).map(sourceFiles::fingerprint))
+                    .or(() -> findShadowedModule(path).map(expected::fingerprint))));
   }
 
   /// A module of the trusted side that Python would no longer import.
-  private Optional<String> hidden(String path) {
+  private Optional<String> findShadowedModule(String path) {
     return Stream.concat(
-            rivals(path)
-                .filter(other ->
-                    (link == FileTreeComparisonKind.REBUILD || other.endsWith(".py"))
-                        && expected.has(other)),
-            ArchiveMemberPaths.module(path).filter(_ -> hidesFolder(path)).stream()
-                .map(module -> expected.below(module + "/").first()))
+            findOtherFilesForModule(path)
+                .filter(otherPath ->
+                    (comparisonKind == FileTreeComparisonKind.REBUILD || otherPath.endsWith(".py"))
+                        && expected.hasFile(otherPath)),
+            ArchiveMemberPaths.toModulePath(path)
+                .filter(_ -> shadowsPackageDirectory(path))
+                .stream()
+                .map(module -> expected.pathsUnder(module + "/").first()))
         .min(Comparator.naturalOrder());
   }
 
-  boolean foundIs(String path, Predicate<byte[]> test) {
-    return found.content(path).filter(test).isPresent();
+  boolean publishedContentMatches(String path, Predicate<byte[]> predicate) {
+    return published.readBytes(path).filter(predicate).isPresent();
   }
 
   /// Tests the found and the expected content of a file that both have.
-  boolean both(String path, BiPredicate<byte[], byte[]> test) {
-    return expected.has(path)
-        && foundIs(
+  boolean bothContentsMatch(String path, BiPredicate<byte[], byte[]> predicate) {
+    return expected.hasFile(path)
+        && publishedContentMatches(
             path,
-            left -> expected.content(path).filter(right -> test.test(left, right)).isPresent());
+            publishedContent ->
+                expected
+                    .readBytes(path)
+                    .filter(expectedContent -> predicate.test(publishedContent, expectedContent))
+                    .isPresent());
   }
 
   /// The other files, on either side, that Python may import as the same module.
-  Stream<String> rivals(String path) {
-    return ArchiveMemberPaths.module(path).stream()
-        .flatMap(module -> modules.get().getOrDefault(module, Set.of()).stream())
-        .filter(other -> !other.equals(path));
+  Stream<String> findOtherFilesForModule(String path) {
+    return ArchiveMemberPaths.toModulePath(path).stream()
+        .flatMap(module -> pathsByModule.get().getOrDefault(module, Set.of()).stream())
+        .filter(otherPath -> !otherPath.equals(path));
   }
 
   /// Whether a module would hide a folder of modules, such as a namespace package.
-  boolean hidesFolder(String path) {
-    return ArchiveMemberPaths.module(path)
-        .filter(module -> !path.startsWith(module + "/") && packages.get().contains(module + "/"))
+  boolean shadowsPackageDirectory(String path) {
+    return ArchiveMemberPaths.toModulePath(path)
+        .filter(module ->
+            !path.startsWith(module + "/") && packageDirectories.get().contains(module + "/"))
         .isPresent();
   }
 
-  boolean shadows(String path) {
-    return rivals(path).findAny().isPresent() || hidesFolder(path);
+  boolean shadowsModuleOrPackage(String path) {
+    return findOtherFilesForModule(path).findAny().isPresent() || shadowsPackageDirectory(path);
   }
 
-  private Set<String> packages() {
+  private Set<String> findPackageDirectories() {
     return expected.paths().stream()
         .filter(path -> path.endsWith(".py"))
-        .map(ArchiveMemberPaths::folder)
+        .map(ArchiveMemberPaths::parentDirectory)
         .distinct()
-        .flatMap(folder -> ArchiveMemberPaths.above(folder + "x").stream())
+        .flatMap(directory -> ArchiveMemberPaths.ancestorDirectories(directory + "x").stream())
         .collect(Collectors.toSet());
   }
 
-  private Map<String, Set<String>> modules() {
-    Map<String, Set<String>> all = new HashMap<>();
-    Stream.concat(expected.paths().stream(), found.paths().stream())
+  private Map<String, Set<String>> indexPathsByModule() {
+    Map<String, Set<String>> moduleIndex = new HashMap<>();
+    Stream.concat(expected.paths().stream(), published.paths().stream())
         .forEach(path ->
-            ArchiveMemberPaths.module(path)
-                .map(module -> all.computeIfAbsent(module, _ -> new HashSet<>()))
-                .filter(paths -> paths.size() < MOST_RIVALS || path.endsWith(".py"))
+            ArchiveMemberPaths.toModulePath(path)
+                .map(module -> moduleIndex.computeIfAbsent(module, _ -> new HashSet<>()))
+                .filter(paths -> paths.size() < MAX_FILES_PER_MODULE || path.endsWith(".py"))
                 .ifPresent(paths -> paths.add(path)));
-    return all;
+    return moduleIndex;
   }
 
   /// Names the file that the sdist has at the path of an added file. A headline must not say that
   /// it has none.
-  public VerificationFinding withNamesake(VerificationFinding finding, String path) {
-    if (finding.rule() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
+  public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
+    if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
       return finding;
     }
-    return sourcesByName.get().getOrDefault(ArchiveMemberPaths.name(path), List.of()).stream()
-        .limit(MOST_NAMESAKES)
-        .filter(own -> ("/" + own).endsWith("/" + path))
+    return sourcePathsByFileName
+        .get()
+        .getOrDefault(ArchiveMemberPaths.fileName(path), List.of())
+        .stream()
+        .limit(MAX_SAME_NAME_CANDIDATES)
+        .filter(sdistPath -> ("/" + sdistPath).endsWith("/" + path))
         .findFirst()
-        .map(own ->
-            finding.naming(new FindingHeadlineDetail.SourceFile(FindingCollector.shown(own))))
+        .map(sdistPath ->
+            finding.withHeadlineDetail(
+                new FindingHeadlineDetail.SourceFile(FindingCollector.sanitizeDetail(sdistPath))))
         .orElse(finding);
   }
 }

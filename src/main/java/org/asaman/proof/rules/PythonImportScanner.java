@@ -17,109 +17,115 @@ import org.asaman.proof.tree.FileTree;
 
 /// Finds what the modules of a package import. It reads only those that have a given word.
 final class PythonImportScanner {
-  private static final int MOST_SEARCHES = 20;
+  private static final int MAX_SEARCHES = 20;
 
   /// Stands for a module that could not be read, and so may import anything.
-  private static final String ANYTHING = "?";
+  private static final String UNKNOWN_IMPORT = "?";
 
-  private final FileTree modules;
-  private final Map<String, Set<String>> byWord = new HashMap<>();
-  private final Map<String, Set<String>> partsByWord = new HashMap<>();
+  private final FileTree files;
+  private final Map<String, Set<String>> importsBySearchTerm = new HashMap<>();
+  private final Map<String, Set<String>> namePartsBySearchTerm = new HashMap<>();
 
-  PythonImportScanner(FileTree modules) {
-    this.modules = modules;
+  PythonImportScanner(FileTree files) {
+    this.files = files;
   }
 
   /// Whether a module may import one of this name, or something from it.
   ///
-  /// @param word a part of the name, or empty; the same word must come with the same `ignored`
-  boolean reach(String name, String word, Predicate<String> ignored) {
-    Set<String> parts =
-        partsByWord.computeIfAbsent(
-            word,
+  /// @param searchTerm a part of the name, or empty; the same word must come with the same
+  ///   `isIgnoredPath`
+  boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
+    Set<String> nameParts =
+        namePartsBySearchTerm.computeIfAbsent(
+            searchTerm,
             _ ->
-                dotted(word, ignored).stream()
-                    .flatMap(full -> Stream.of(full.split("\\.")))
+                findImportsCached(searchTerm, isIgnoredPath).stream()
+                    .flatMap(dottedName -> Stream.of(dottedName.split("\\.")))
                     .collect(Collectors.toSet()));
-    return parts.contains(name) || parts.contains(ANYTHING);
+    return nameParts.contains(moduleName) || nameParts.contains(UNKNOWN_IMPORT);
   }
 
   /// The names that other modules take from one, with `*` for all. An empty name stands for the
   /// module itself.
-  Set<String> takenFrom(String path) {
-    String stem = ArchiveMemberPaths.topName(ArchiveMemberPaths.name(path));
-    Set<String> names = new HashSet<>();
-    for (String full : dotted(stem, path::equals)) {
-      List<String> parts = List.of(full.split("\\."));
-      int at = parts.indexOf(stem);
-      if (at >= 0 || full.equals(ANYTHING)) {
-        names.add(at < 0 ? "*" : at + 1 < parts.size() ? parts.get(at + 1) : "");
+  Set<String> findNamesImportedFrom(String path) {
+    String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
+    Set<String> importedNames = new HashSet<>();
+    for (String dottedName : findImportsCached(moduleName, path::equals)) {
+      List<String> nameParts = List.of(dottedName.split("\\."));
+      int moduleIndex = nameParts.indexOf(moduleName);
+      if (moduleIndex >= 0 || dottedName.equals(UNKNOWN_IMPORT)) {
+        importedNames.add(
+            moduleIndex < 0
+                ? "*"
+                : moduleIndex + 1 < nameParts.size() ? nameParts.get(moduleIndex + 1) : "");
       }
     }
-    return names;
+    return importedNames;
   }
 
-  private Set<String> dotted(String word, Predicate<String> ignored) {
-    if (!byWord.containsKey(word) && byWord.size() >= MOST_SEARCHES) {
-      return Set.of(ANYTHING);
+  private Set<String> findImportsCached(String searchTerm, Predicate<String> isIgnoredPath) {
+    if (!importsBySearchTerm.containsKey(searchTerm)
+        && importsBySearchTerm.size() >= MAX_SEARCHES) {
+      return Set.of(UNKNOWN_IMPORT);
     }
-    return byWord.computeIfAbsent(word, _ -> search(word, ignored));
+    return importsBySearchTerm.computeIfAbsent(
+        searchTerm, _ -> scanImports(searchTerm, isIgnoredPath));
   }
 
-  private Set<String> search(String word, Predicate<String> ignored) {
+  private Set<String> scanImports(String searchTerm, Predicate<String> isIgnoredPath) {
     List<String> paths =
-        modules.paths().stream()
-            .filter(path -> path.endsWith(".py") && !ignored.test(path))
+        files.paths().stream()
+            .filter(path -> path.endsWith(".py") && !isIgnoredPath.test(path))
             .toList();
-    modules.prefetch(paths);
-    Set<String> found = new HashSet<>();
+    files.prefetch(paths);
+    Set<String> importedNames = new HashSet<>();
     for (String path : paths) {
-      String text = modules.text(path);
-      if (text.contains(word)) {
+      String text = files.readText(path);
+      if (text.contains(searchTerm)) {
         try {
-          names(PythonTokenizer.tokenize(text), word).stream()
-              .filter(name -> name.contains(word))
-              .forEach(found::add);
+          extractImportedNames(PythonTokenizer.tokenize(text), searchTerm).stream()
+              .filter(dottedName -> dottedName.contains(searchTerm))
+              .forEach(importedNames::add);
         } catch (IllegalArgumentException _) {
-          found.add(ANYTHING);
+          importedNames.add(UNKNOWN_IMPORT);
         }
       }
     }
-    return found;
+    return importedNames;
   }
 
   /// The full names that a module imports, and each attribute that it takes of the word.
-  private static List<String> names(List<PythonToken> tokens, String word) {
-    List<String> names = new ArrayList<>();
-    StringBuilder name = new StringBuilder();
-    String from = "";
-    boolean importing = false;
+  private static List<String> extractImportedNames(List<PythonToken> tokens, String searchTerm) {
+    List<String> importedNames = new ArrayList<>();
+    StringBuilder dottedName = new StringBuilder();
+    String fromPrefix = "";
+    boolean isInImportList = false;
     for (int i = 0; i + 1 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
-      boolean ends = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
+      boolean isEndOfStatement = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
       if (token.is("import") || token.is("from")) {
-        from =
-            name.toString().contains(word)
-                ? DisplayTextSanitizer.truncate(name.toString(), 300) + "."
+        fromPrefix =
+            dottedName.toString().contains(searchTerm)
+                ? DisplayTextSanitizer.truncate(dottedName.toString(), 300) + "."
                 : "";
-        importing = token.is("import");
-        name.setLength(0);
-      } else if (ends || token.is(",") || token.is("as")) {
-        if (importing) {
-          names.add(from + name);
+        isInImportList = token.is("import");
+        dottedName.setLength(0);
+      } else if (isEndOfStatement || token.is(",") || token.is("as")) {
+        if (isInImportList) {
+          importedNames.add(fromPrefix + dottedName);
         }
-        importing &= !ends;
-        name.setLength(0);
+        isInImportList &= !isEndOfStatement;
+        dottedName.setLength(0);
       } else if (token.kind() == PythonToken.Kind.NAME || token.is(".") || token.is("*")) {
-        name.append(token.text());
+        dottedName.append(token.text());
       }
       if (i + 2 < tokens.size()
-          && (token.is(word)
+          && (token.is(searchTerm)
               ? tokens.get(i + 1).is(".")
               : token.is("import_module") || token.is("__import__"))) {
-        names.add(token.text() + "." + tokens.get(i + 2).text());
+        importedNames.add(token.text() + "." + tokens.get(i + 2).text());
       }
     }
-    return names;
+    return importedNames;
   }
 }

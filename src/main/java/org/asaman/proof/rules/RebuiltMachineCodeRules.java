@@ -11,54 +11,62 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// Machine code that a rebuild compiled.
 public final class RebuiltMachineCodeRules {
-  public static final int MOST_BYTES = 256 << 20;
+  public static final int MAX_BINARY_BYTES = 256 << 20;
 
   private RebuiltMachineCodeRules() {}
 
   /// A wheel for every platform lacks it.
-  static boolean isLeftOutOfPureWheel(PublishedAndExpectedFileTrees sides, String path) {
-    if (!sides.isDropped(path) || !isCompiledByRebuild(sides, path)) {
+  static boolean isOmittedFromPureWheel(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.isMissing(path) || !isCompiledByRebuild(trees, path)) {
       return false;
     }
     List<String> tags =
-        PackageMetadataHeaders.parse(sides.found.text(WheelFileTree.INFO + "WHEEL").getBytes(UTF_8))
+        PackageMetadataHeaders.parse(
+                trees
+                    .published
+                    .readText(WheelFileTree.DIST_INFO_DIRECTORY + "WHEEL")
+                    .getBytes(UTF_8))
             .values("Tag");
     return !tags.isEmpty()
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
-        && sides.found.paths().stream()
-            .noneMatch(other -> DeclaredMachineCodeRule.isMachineCode(sides.found, other));
+        && trees.published.paths().stream()
+            .noneMatch(
+                otherPath -> DeclaredMachineCodeRule.isMachineCode(trees.published, otherPath));
   }
 
   /// Nothing shows in the published code that the rebuilt code lacks.
-  static boolean isOfOtherCompiler(PublishedAndExpectedFileTrees sides, String path) {
-    return isCompiled(sides, path) && unexplained(sides, path).isEmpty();
+  static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
+    return isCompiledElfInBothWheels(trees, path)
+        && findUnexplainedSymbolsAndStrings(trees, path).isEmpty();
   }
 
   /// Whether both are ELF files, and the rebuilt one is no copy from the source distribution.
-  public static boolean isCompiled(PublishedAndExpectedFileTrees sides, String path) {
-    return isElf(sides.found, path) && isCompiledByRebuild(sides, path);
+  public static boolean isCompiledElfInBothWheels(
+      PublishedAndExpectedFileTrees trees, String path) {
+    return isElf(trees.published, path) && isCompiledByRebuild(trees, path);
   }
 
-  private static boolean isCompiledByRebuild(PublishedAndExpectedFileTrees sides, String path) {
-    if (!isElf(sides.expected, path)) {
+  private static boolean isCompiledByRebuild(PublishedAndExpectedFileTrees trees, String path) {
+    if (!isElf(trees.expected, path)) {
       return false;
     }
-    FileTree source = sides.project().files();
-    return source.paths().stream()
-        .map(source::fingerprint)
-        .noneMatch(sides.expected.fingerprint(path)::equals);
+    FileTree sourceFiles = trees.project().files();
+    return sourceFiles.paths().stream()
+        .map(sourceFiles::fingerprint)
+        .noneMatch(trees.expected.fingerprint(path)::equals);
   }
 
   private static boolean isElf(FileTree tree, String path) {
-    return tree.has(path)
-        && FileContentClassifier.isElf(tree.head(path, 4))
-        && tree.fingerprint(path).size() <= MOST_BYTES;
+    return tree.hasFile(path)
+        && FileContentClassifier.isElf(tree.readFirstBytes(path, 4))
+        && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
   }
 
   /// What the published machine code has and the rebuilt one does not explain.
-  public static List<String> unexplained(PublishedAndExpectedFileTrees sides, String path) {
-    return ElfSymbolAndStringComparer.unexplained(
-        sides.found.content(path, MOST_BYTES).orElse(new byte[0]),
-        sides.expected.content(path, MOST_BYTES).orElse(new byte[0]));
+  public static List<String> findUnexplainedSymbolsAndStrings(
+      PublishedAndExpectedFileTrees trees, String path) {
+    return ElfSymbolAndStringComparer.findAdditions(
+        trees.published.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]),
+        trees.expected.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
   }
 }

@@ -30,33 +30,34 @@ final class RequirementAndEntryPointComparer {
 
   /// What a file has too many or too few.
   ///
-  /// @param computed whether code that did not run may give what it adds
-  record Mismatch(List<String> added, List<String> dropped, boolean computed) {
+  /// @param mayBeDynamic whether code that did not run may give what it adds
+  record MetadataMismatch(
+      List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
     boolean isEmpty() {
-      return added.isEmpty() && dropped.isEmpty();
+      return unexpectedEntries.isEmpty() && missingEntries.isEmpty();
     }
   }
 
-  static boolean hasRequirements(PublishedAndExpectedFileTrees sides, String path) {
-    return requirements(sides, path).filter(Mismatch::isEmpty).isPresent();
+  static boolean hasExpectedRequirements(PublishedAndExpectedFileTrees trees, String path) {
+    return compareRequirements(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
-  static boolean hasEntryPoints(PublishedAndExpectedFileTrees sides, String path) {
-    return entryPoints(sides, path).filter(Mismatch::isEmpty).isPresent();
+  static boolean hasExpectedEntryPoints(PublishedAndExpectedFileTrees trees, String path) {
+    return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
   /// The digest of the lines that differ, which outlasts the version in the file. Empty for any
   /// other file, and where installers may read more in it.
-  static Optional<String> digest(PublishedAndExpectedFileTrees sides, String path) {
+  static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
     Optional<byte[]> content =
-        DistInfoAndEggInfoFileRules.name(sides, path).isEmpty()
+        DistInfoAndEggInfoFileRules.metadataFileName(trees, path).isEmpty()
             ? Optional.empty()
-            : sides.found.metadata(path);
+            : trees.published.readMetadataFile(path);
     return content
         .flatMap(bytes ->
             path.endsWith("/entry_points.txt")
-                ? EntryPoints.parse(bytes).flatMap(_ -> entryPoints(sides, path))
-                : requirements(sides, path)
+                ? EntryPoints.parse(bytes).flatMap(_ -> compareEntryPoints(trees, path))
+                : compareRequirements(trees, path)
                     .filter(_ ->
                         path.endsWith("/requires.txt")
                             || CoreMetadata.parse(bytes).interpretations().size() == 1))
@@ -64,90 +65,105 @@ final class RequirementAndEntryPointComparer {
         .map(mismatch ->
             Digest.ofUtf8(
                     Stream.concat(
-                            mismatch.added().stream().map("+"::concat),
-                            mismatch.dropped().stream().map("-"::concat))
+                            mismatch.unexpectedEntries().stream().map("+"::concat),
+                            mismatch.missingEntries().stream().map("-"::concat))
                         .sorted()
                         .collect(Collectors.joining("\0")))
                 .hash());
   }
 
-  private static DeclaredProjectMetadata declared(PublishedAndExpectedFileTrees sides) {
-    return sides.generated.get().complete(sides.project().metadata());
+  private static DeclaredProjectMetadata resolveDeclaredMetadata(
+      PublishedAndExpectedFileTrees trees) {
+    return trees.eggInfoMetadata.get().fillDynamicFields(trees.project().metadata());
   }
 
   /// Empty for another file, and for one that is malformed or names another release.
-  static Optional<Mismatch> requirements(PublishedAndExpectedFileTrees sides, String path) {
-    String name = DistInfoAndEggInfoFileRules.name(sides, path);
-    if (!sides.found.has(path)
-        || !name.matches(
-            sides.link == FileTreeComparisonKind.SOURCE ? "PKG-INFO|requires\\.txt" : "METADATA")) {
+  static Optional<MetadataMismatch> compareRequirements(
+      PublishedAndExpectedFileTrees trees, String path) {
+    String fileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    if (!trees.published.hasFile(path)
+        || !fileName.matches(
+            trees.comparisonKind == FileTreeComparisonKind.SOURCE
+                ? "PKG-INFO|requires\\.txt"
+                : "METADATA")) {
       return Optional.empty();
     }
-    return sides
-        .found
-        .metadata(path)
+    return trees
+        .published
+        .readMetadataFile(path)
         .flatMap(content -> {
-          if (name.equals("requires.txt")) {
+          if (fileName.equals("requires.txt")) {
             return Optional.of(
-                compare(
-                    sides,
-                    DeclaredRequirement.ofEgg(new String(content, UTF_8)),
-                    declared(sides).requirements()));
+                compareRequirementLists(
+                    trees,
+                    DeclaredRequirement.parseEggRequiresTxt(new String(content, UTF_8)),
+                    resolveDeclaredMetadata(trees).requirements()));
           }
-          CoreMetadata found = CoreMetadata.parse(content);
-          if (!found.interpretations().stream()
-                  .allMatch(
-                      reading -> reading.names().equals(Set.of(sides.release().name().value())))
+          CoreMetadata publishedMetadata = CoreMetadata.parse(content);
+          if (!publishedMetadata.interpretations().stream()
+                  .allMatch(interpretation ->
+                      interpretation.names().equals(Set.of(trees.release().name().value())))
               || !PackageMetadataHeaders.parse(content).values("Version").stream()
                   .map(Version::tryParse)
                   .toList()
-                  .equals(List.of(Optional.of(sides.release().version())))) {
+                  .equals(List.of(Optional.of(trees.release().version())))) {
             return Optional.empty();
           }
-          List<Mismatch> all =
-              found.interpretations().stream()
-                  .map(reading ->
-                      sides.link == FileTreeComparisonKind.REBUILD
-                          ? withRebuild(sides, path, found, reading)
-                          : withSettings(sides, reading))
+          List<MetadataMismatch> mismatches =
+              publishedMetadata.interpretations().stream()
+                  .map(interpretation ->
+                      trees.comparisonKind == FileTreeComparisonKind.REBUILD
+                          ? compareWithRebuiltMetadata(
+                              trees, path, publishedMetadata, interpretation)
+                          : compareWithDeclaredMetadata(trees, interpretation))
                   .toList();
-          return all.stream()
-              .filter(one -> !one.isEmpty())
+          return mismatches.stream()
+              .filter(mismatch -> !mismatch.isEmpty())
               .findFirst()
-              .or(() -> Optional.of(all.getFirst()));
+              .or(() -> Optional.of(mismatches.getFirst()));
         });
   }
 
-  private static Mismatch withRebuild(
-      PublishedAndExpectedFileTrees sides,
+  private static MetadataMismatch compareWithRebuiltMetadata(
+      PublishedAndExpectedFileTrees trees,
       String path,
-      CoreMetadata found,
-      CoreMetadata.Interpretation reading) {
-    CoreMetadata rebuilt = CoreMetadata.parse(sides.expected.metadata(path).orElse(new byte[0]));
-    if (rebuilt.equals(found)) {
-      return new Mismatch(List.of(), List.of(), false);
+      CoreMetadata publishedMetadata,
+      CoreMetadata.Interpretation interpretation) {
+    CoreMetadata rebuiltMetadata =
+        CoreMetadata.parse(trees.expected.readMetadataFile(path).orElse(new byte[0]));
+    if (rebuiltMetadata.equals(publishedMetadata)) {
+      return new MetadataMismatch(List.of(), List.of(), false);
     }
-    CoreMetadata.Interpretation expected = rebuilt.interpretations().getFirst();
-    Mismatch lines = compare(sides, parsed(reading), PartiallyKnownList.of(parsed(expected)));
-    return with(
-        lines,
-        pythons(
-            reading, DeclaredRequirement.specifiers(String.join(",", expected.requiresPython()))),
-        expected.extras().equals(reading.extras()) ? Stream.empty() : Stream.of("Provides-Extra"));
+    CoreMetadata.Interpretation expected = rebuiltMetadata.interpretations().getFirst();
+    MetadataMismatch mismatch =
+        compareRequirementLists(
+            trees,
+            parseRequirements(interpretation),
+            PartiallyKnownList.of(parseRequirements(expected)));
+    return extendMismatch(
+        mismatch,
+        findRequiresPythonMismatch(
+            interpretation,
+            DeclaredRequirement.tryParseSpecifiers(String.join(",", expected.requiresPython()))),
+        expected.extras().equals(interpretation.extras())
+            ? Stream.empty()
+            : Stream.of("Provides-Extra"));
   }
 
-  private static Mismatch withSettings(
-      PublishedAndExpectedFileTrees sides, CoreMetadata.Interpretation reading) {
-    DeclaredProjectMetadata declared = declared(sides);
-    Mismatch lines = compare(sides, parsed(reading), declared.requirements());
-    if (sides.link == FileTreeComparisonKind.SOURCE) {
-      return lines;
+  private static MetadataMismatch compareWithDeclaredMetadata(
+      PublishedAndExpectedFileTrees trees, CoreMetadata.Interpretation interpretation) {
+    DeclaredProjectMetadata declaredMetadata = resolveDeclaredMetadata(trees);
+    MetadataMismatch mismatch =
+        compareRequirementLists(
+            trees, parseRequirements(interpretation), declaredMetadata.requirements());
+    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
+      return mismatch;
     }
     // pip ignores the requirements of an extra that is not declared.
-    Stream<String> extras =
+    Stream<String> missingExtras =
         Stream.concat(
-                sides.generated.get().pkgInfo().values("Provides-Extra").stream(),
-                sides
+                trees.eggInfoMetadata.get().pkgInfo().values("Provides-Extra").stream(),
+                trees
                     .project()
                     .pyproject()
                     .tableAt("project.optional-dependencies")
@@ -155,108 +171,124 @@ final class RequirementAndEntryPointComparer {
                     .stream())
             .map(ProjectName::normalize)
             .distinct()
-            .filter(extra -> !reading.extras().contains(extra))
+            .filter(extra -> !interpretation.extras().contains(extra))
             .filter(
-                parsed(reading).stream()
+                parseRequirements(interpretation).stream()
                         .flatMap(DeclaredRequirement::extras)
                         .collect(Collectors.toSet())
                     ::contains)
             .map("Provides-Extra "::concat);
-    return with(
-        lines,
-        pythons(
-            reading,
-            declared
-                .pythons()
-                .filter(set ->
-                    !set.clauses().isEmpty() || sides.project().files() instanceof SdistFileTree)),
-        extras);
+    return extendMismatch(
+        mismatch,
+        findRequiresPythonMismatch(
+            interpretation,
+            declaredMetadata
+                .requiresPython()
+                .filter(specifiers ->
+                    !specifiers.clauses().isEmpty()
+                        || trees.project().files() instanceof SdistFileTree)),
+        missingExtras);
   }
 
-  private static Stream<String> pythons(
-      CoreMetadata.Interpretation reading, Optional<VersionSpecifierSet> expected) {
-    String text = String.join(",", reading.requiresPython());
+  private static Stream<String> findRequiresPythonMismatch(
+      CoreMetadata.Interpretation interpretation, Optional<VersionSpecifierSet> expected) {
+    String requiresPython = String.join(",", interpretation.requiresPython());
     return expected.stream()
-        .filter(set ->
-            DeclaredRequirement.specifiers(text)
-                .filter(found -> RequirementSetComparer.sameVersions(List.of(found), List.of(set)))
+        .filter(specifiers ->
+            DeclaredRequirement.tryParseSpecifiers(requiresPython)
+                .filter(publishedSpecifiers ->
+                    RequirementSetComparer.allowSameVersions(
+                        List.of(publishedSpecifiers), List.of(specifiers)))
                 .isEmpty())
-        .map(_ -> "Requires-Python " + text);
+        .map(_ -> "Requires-Python " + requiresPython);
   }
 
-  private static Mismatch with(Mismatch lines, Stream<String> added, Stream<String> dropped) {
-    return new Mismatch(
-        Stream.concat(lines.added().stream(), added).toList(),
-        Stream.concat(lines.dropped().stream(), dropped).toList(),
-        lines.computed());
+  private static MetadataMismatch extendMismatch(
+      MetadataMismatch mismatch, Stream<String> unexpectedEntries, Stream<String> missingEntries) {
+    return new MetadataMismatch(
+        Stream.concat(mismatch.unexpectedEntries().stream(), unexpectedEntries).toList(),
+        Stream.concat(mismatch.missingEntries().stream(), missingEntries).toList(),
+        mismatch.mayBeDynamic());
   }
 
-  private static List<DeclaredRequirement> parsed(CoreMetadata.Interpretation reading) {
-    return reading.requirements().stream().map(DeclaredRequirement::parse).toList();
+  private static List<DeclaredRequirement> parseRequirements(
+      CoreMetadata.Interpretation interpretation) {
+    return interpretation.requirements().stream().map(DeclaredRequirement::parse).toList();
   }
 
-  private static Mismatch compare(
-      PublishedAndExpectedFileTrees sides,
-      List<DeclaredRequirement> found,
-      PartiallyKnownList<DeclaredRequirement> declared) {
-    ProjectName name = sides.release().name();
-    Optional<VersionSpecifierSet> pythons = sides.project().metadata().pythons();
+  private static MetadataMismatch compareRequirementLists(
+      PublishedAndExpectedFileTrees trees,
+      List<DeclaredRequirement> publishedRequirements,
+      PartiallyKnownList<DeclaredRequirement> declaredRequirements) {
+    ProjectName projectName = trees.release().name();
+    Optional<VersionSpecifierSet> requiresPython = trees.project().metadata().requiresPython();
     // The sdists of older backends list none.
-    boolean silent = sides.link == FileTreeComparisonKind.SOURCE && found.isEmpty();
-    return new Mismatch(
-        texts(new RequirementSetComparer(declared.possible(), name, pythons).undeclared(found)),
-        silent
+    boolean isSdistWithoutRequirements =
+        trees.comparisonKind == FileTreeComparisonKind.SOURCE && publishedRequirements.isEmpty();
+    return new MetadataMismatch(
+        formatRequirements(
+            new RequirementSetComparer(
+                    declaredRequirements.possibleItems(), projectName, requiresPython)
+                .findUndeclared(publishedRequirements)),
+        isSdistWithoutRequirements
             ? List.of()
-            : texts(new RequirementSetComparer(found, name, pythons).lacks(declared.certain())),
-        (declared.open() || sides.project().metadata().openExtras())
-            && sides.project().files() instanceof CommitFileTree);
+            : formatRequirements(
+                new RequirementSetComparer(publishedRequirements, projectName, requiresPython)
+                    .findUncovered(declaredRequirements.certainItems())),
+        (declaredRequirements.mayHaveUnknownItems()
+                || trees.project().metadata().hasDynamicExtras())
+            && trees.project().files() instanceof CommitFileTree);
   }
 
-  private static List<String> texts(List<DeclaredRequirement> lines) {
-    return lines.stream().map(DeclaredRequirement::text).distinct().toList();
+  private static List<String> formatRequirements(List<DeclaredRequirement> requirements) {
+    return requirements.stream().map(DeclaredRequirement::text).distinct().toList();
   }
 
   /// Empty for another file.
-  static Optional<Mismatch> entryPoints(PublishedAndExpectedFileTrees sides, String path) {
-    if (!DistInfoAndEggInfoFileRules.name(sides, path).equals("entry_points.txt")) {
+  static Optional<MetadataMismatch> compareEntryPoints(
+      PublishedAndExpectedFileTrees trees, String path) {
+    if (!DistInfoAndEggInfoFileRules.metadataFileName(trees, path).equals("entry_points.txt")) {
       return Optional.empty();
     }
-    Function<FileTree, Optional<List<String>>> read =
-        tree -> tree.metadata(path).flatMap(EntryPoints::parse).map(EntryPoints::lines);
-    Optional<List<String>> found = read.apply(sides.found);
-    if (found.isEmpty()) {
+    Function<FileTree, Optional<List<String>>> readEntryPoints =
+        tree -> tree.readMetadataFile(path).flatMap(EntryPoints::parse).map(EntryPoints::lines);
+    Optional<List<String>> publishedEntryPoints = readEntryPoints.apply(trees.published);
+    if (publishedEntryPoints.isEmpty()) {
       return Optional.of(
-          new Mismatch(
-              sides.both(path, FileContentClassifier::sameLines)
+          new MetadataMismatch(
+              trees.bothContentsMatch(path, FileContentClassifier::equalsIgnoringLineEndings)
                   ? List.of()
                   : List.of("installers may read this file differently"),
               List.of(),
               false));
     }
-    PartiallyKnownList<String> declared =
-        sides.link == FileTreeComparisonKind.REBUILD
-            ? PartiallyKnownList.of(read.apply(sides.expected).orElse(List.of("?")))
-            : declared(sides).entryPoints();
-    Set<String> possible =
-        declared.possible().stream()
+    PartiallyKnownList<String> declaredEntryPoints =
+        trees.comparisonKind == FileTreeComparisonKind.REBUILD
+            ? PartiallyKnownList.of(readEntryPoints.apply(trees.expected).orElse(List.of("?")))
+            : resolveDeclaredMetadata(trees).entryPoints();
+    Set<String> allowedEntryPoints =
+        declaredEntryPoints.possibleItems().stream()
             .map(EntryPoints::maskPythonMinorVersion)
             .collect(Collectors.toSet());
     // A target with declared extras also stands for the one without.
-    Set<String> present =
-        found.get().stream()
+    Set<String> presentEntryPoints =
+        publishedEntryPoints.get().stream()
             .map(EntryPoints::maskPythonMinorVersion)
-            .filter(possible::contains)
+            .filter(allowedEntryPoints::contains)
             .flatMap(line -> Stream.of(line, line.replaceFirst("\\[[^\\[]*]$", "")))
             .collect(Collectors.toSet());
     return Optional.of(
-        new Mismatch(
-            found.get().stream()
-                .filter(line -> !possible.contains(EntryPoints.maskPythonMinorVersion(line)))
+        new MetadataMismatch(
+            publishedEntryPoints.get().stream()
+                .filter(
+                    line -> !allowedEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
                 .toList(),
-            declared.certain().stream()
-                .filter(line -> !present.contains(EntryPoints.maskPythonMinorVersion(line)))
+            declaredEntryPoints.certainItems().stream()
+                .filter(
+                    line -> !presentEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
                 .distinct()
                 .toList(),
-            declared.open() && sides.project().files() instanceof CommitFileTree));
+            declaredEntryPoints.mayHaveUnknownItems()
+                && trees.project().files() instanceof CommitFileTree));
   }
 }

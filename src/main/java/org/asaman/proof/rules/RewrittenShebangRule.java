@@ -5,15 +5,15 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// A script whose first line names Python as installers expect it: `#!python`.
 final class RewrittenShebangRule implements HarmlessDifferenceRule {
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     return path.startsWith(".data/scripts/")
-        && sides.both(
+        && trees.bothContentsMatch(
             path,
-            (script, source) -> {
-              String text = FileContentClassifier.withLf(script);
-              return text.startsWith("#!python")
-                  && text.equals(
-                      FileContentClassifier.withLf(source)
+            (publishedContent, expectedContent) -> {
+              String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
+              return publishedText.startsWith("#!python")
+                  && publishedText.equals(
+                      FileContentClassifier.decodeLatin1WithLf(expectedContent)
                           .replaceFirst("^#!.*python[\\d.]*", "#!python"));
             });
   }

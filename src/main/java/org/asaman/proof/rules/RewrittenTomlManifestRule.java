@@ -17,123 +17,144 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the `pyproject.toml` and `Cargo.toml` that backends and release jobs rewrite.
 final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
-  private static final Set<String> OF_WORKSPACE =
+  private static final Set<String> CARGO_WORKSPACE_TABLES =
       Set.of("workspace", "profile", "patch", "replace");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     // maturin copies a crate's readme and licence to its manifest.
-    if (sides.isAdded(path)
-        && ArchiveMemberPaths.isDocument(ArchiveMemberPaths.name(path))
-        && !sides.isInstalled(path)
-        && sides.expected.has(ArchiveMemberPaths.folder(path) + "Cargo.toml")) {
-      return sides
-          .sourcesLike(ArchiveMemberPaths.name(path), sides.found.fingerprint(path))
+    if (trees.isAdded(path)
+        && ArchiveMemberPaths.isDocumentName(ArchiveMemberPaths.fileName(path))
+        && !trees.isInstalled(path)
+        && trees.expected.hasFile(ArchiveMemberPaths.parentDirectory(path) + "Cargo.toml")) {
+      return trees
+          .findSourcesByNameAndContent(
+              ArchiveMemberPaths.fileName(path), trees.published.fingerprint(path))
           .findAny()
           .isPresent();
     }
     // uv_build keeps the original beside the file that it rewrites.
-    String source = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
-    Optional<byte[]> found = sides.found.content(path);
-    if (!ArchiveMemberPaths.name(source).matches("(pyproject|Cargo)\\.toml")
-        || sides.isInstalled(path)
-        || found.isEmpty()) {
+    String sourcePath = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
+    Optional<byte[]> publishedContent = trees.published.readBytes(path);
+    if (!ArchiveMemberPaths.fileName(sourcePath).matches("(pyproject|Cargo)\\.toml")
+        || trees.isInstalled(path)
+        || publishedContent.isEmpty()) {
       return false;
     }
     try {
-      return sides
+      return trees
           .expected
-          .content(source)
-          .filter(original ->
-              comments(original).containsAll(comments(found.get()))
-                  && new Rewrite(
-                          sides, source, leaves(source, found.get()), leaves(source, original))
-                      .isKnown())
+          .readBytes(sourcePath)
+          .filter(committedContent ->
+              extractCommentWords(committedContent)
+                      .containsAll(extractCommentWords(publishedContent.get()))
+                  && new ManifestComparison(
+                          trees,
+                          sourcePath,
+                          parseFlattenedToml(sourcePath, publishedContent.get()),
+                          parseFlattenedToml(sourcePath, committedContent))
+                      .hasOnlyAllowedChanges())
           .isPresent();
     } catch (AsamanException _) {
       return false;
     }
   }
 
-  private record Rewrite(
-      PublishedAndExpectedFileTrees sides,
+  private record ManifestComparison(
+      PublishedAndExpectedFileTrees trees,
       String path,
-      Map<List<String>, Object> found,
-      Map<List<String>, Object> expected) {
-    boolean isKnown() {
-      boolean stripped = isStripped();
-      return Stream.concat(found.keySet().stream(), expected.keySet().stream())
-          .filter(key -> !Objects.equals(found.get(key), expected.get(key)))
-          .filter(key -> !stripped || OF_WORKSPACE.contains(key.getFirst()))
-          .allMatch(key -> mayChange(key, found.get(key), expected.get(key)));
+      Map<List<String>, Object> publishedValues,
+      Map<List<String>, Object> committedValues) {
+    boolean hasOnlyAllowedChanges() {
+      boolean isWorkspaceOnly = isReducedToWorkspaceTables();
+      return Stream.concat(publishedValues.keySet().stream(), committedValues.keySet().stream())
+          .filter(key -> !Objects.equals(publishedValues.get(key), committedValues.get(key)))
+          .filter(key -> !isWorkspaceOnly || CARGO_WORKSPACE_TABLES.contains(key.getFirst()))
+          .allMatch(
+              key -> isAllowedChange(key, publishedValues.get(key), committedValues.get(key)));
     }
 
     /// Of a workspace's own crate that the build does not need, maturin keeps only the workspace.
-    private boolean isStripped() {
+    private boolean isReducedToWorkspaceTables() {
       return path.equals("Cargo.toml")
-          && sides.project().uses("maturin")
-          && !sides.project().read().contains(path)
-          && found.keySet().stream().allMatch(key -> OF_WORKSPACE.contains(key.getFirst()));
+          && trees.project().usesAnyBackend("maturin")
+          && !trees.project().settingsPaths().contains(path)
+          && publishedValues.keySet().stream()
+              .allMatch(key -> CARGO_WORKSPACE_TABLES.contains(key.getFirst()));
     }
 
-    private boolean mayChange(List<String> key, @Nullable Object now, @Nullable Object before) {
-      String text = String.valueOf(now);
-      boolean dynamic = items(expected.get(List.of("project", "dynamic"))).contains("version");
+    private boolean isAllowedChange(
+        List<String> key, @Nullable Object publishedValue, @Nullable Object committedValue) {
+      String publishedText = String.valueOf(publishedValue);
+      boolean hasDynamicVersion =
+          asListOrEmpty(committedValues.get(List.of("project", "dynamic"))).contains("version");
       return key.stream().noneMatch(name -> name.contains("."))
           && switch (String.join(".", key)) {
             case "project.version" ->
-                VersionFromGitTagRule.isNew(sides, text) && (dynamic || isTagged(before));
+                VersionFromGitTagRule.isReleaseVersion(trees, publishedText)
+                    && (hasDynamicVersion || isVersionOverriddenByTag(committedValue));
             case "tool.poetry.version" ->
-                now == null
-                    ? dynamic
-                    : VersionFromGitTagRule.isNew(sides, text) && isTagged(before);
+                publishedValue == null
+                    ? hasDynamicVersion
+                    : VersionFromGitTagRule.isReleaseVersion(trees, publishedText)
+                        && isVersionOverriddenByTag(committedValue);
             case "package.version", "workspace.package.version" ->
-                VersionFromGitTagRule.isNew(sides, text) && isTagged(before);
+                VersionFromGitTagRule.isReleaseVersion(trees, publishedText)
+                    && isVersionOverriddenByTag(committedValue);
             case "project.dynamic" ->
-                items(now)
+                asListOrEmpty(publishedValue)
                     .equals(
-                        items(before).stream().filter(item -> !item.equals("version")).toList());
-            case "tool.poetry-dynamic-versioning.enable" -> Objects.equals(now, false);
-            case "package.readme", "package.license-file" -> ArchiveMemberPaths.isDocument(text);
+                        asListOrEmpty(committedValue).stream()
+                            .filter(item -> !item.equals("version"))
+                            .toList());
+            case "tool.poetry-dynamic-versioning.enable" -> Objects.equals(publishedValue, false);
+            case "package.readme", "package.license-file" ->
+                ArchiveMemberPaths.isDocumentName(publishedText);
             case "project.readme", "project.readme.file", "project.license.file" ->
-                isMoved(text, before);
+                isPathRebasedToSdistRoot(publishedText, committedValue);
             // A table that is empty on one side.
             case "tool.maturin", "tool.poetry" ->
-                Stream.of(now, before)
+                Stream.of(publishedValue, committedValue)
                     .filter(Objects::nonNull)
-                    .allMatch(one -> one.toString().matches("\\W*"));
-            case "tool.maturin.python-source" -> isMoved(text, before);
+                    .allMatch(value -> value.toString().matches("\\W*"));
+            case "tool.maturin.python-source" ->
+                isPathRebasedToSdistRoot(publishedText, committedValue);
             case "tool.maturin.manifest-path" ->
-                ArchiveMemberPaths.name(text).equals("Cargo.toml")
-                    && sides.project().read().contains(ArchiveMemberPaths.normal(text));
+                ArchiveMemberPaths.fileName(publishedText).equals("Cargo.toml")
+                    && trees
+                        .project()
+                        .settingsPaths()
+                        .contains(ArchiveMemberPaths.normalize(publishedText));
             case "workspace.members", "workspace.default-members" ->
-                items(before).containsAll(items(now));
+                asListOrEmpty(committedValue).containsAll(asListOrEmpty(publishedValue));
             // maturin drops the targets whose files it does not pack.
-            case "example", "test", "bench" -> items(before).containsAll(items(now));
+            case "example", "test", "bench" ->
+                asListOrEmpty(committedValue).containsAll(asListOrEmpty(publishedValue));
             default -> false;
           };
     }
 
-    private boolean isTagged(@Nullable Object before) {
-      return before instanceof String stated
-          && VersionFromGitTagRule.outweighs(sides.project(), stated);
+    private boolean isVersionOverriddenByTag(@Nullable Object committedValue) {
+      return committedValue instanceof String committedVersion
+          && VersionFromGitTagRule.tagOverridesVersion(trees.project(), committedVersion);
     }
 
     /// Whether a path names the same place, but from the top of the sdist.
-    private boolean isMoved(String now, @Nullable Object before) {
-      return before instanceof String old
-          && sides.expected instanceof CommitFileTree commit
-          && commit.packed(old).equals(ArchiveMemberPaths.normal(now));
+    private boolean isPathRebasedToSdistRoot(
+        String publishedPath, @Nullable Object committedValue) {
+      return committedValue instanceof String committedPath
+          && trees.expected instanceof CommitFileTree commit
+          && commit.toSdistPath(committedPath).equals(ArchiveMemberPaths.normalize(publishedPath));
     }
   }
 
-  private static Map<List<String>, Object> leaves(String path, byte[] content) {
+  private static Map<List<String>, Object> parseFlattenedToml(String path, byte[] content) {
     return TomlTableReader.parse(path, new String(content, UTF_8)).flatten();
   }
 
   /// No backend adds a comment.
-  private static Set<String> comments(byte[] file) {
-    return new String(file, UTF_8)
+  private static Set<String> extractCommentWords(byte[] content) {
+    return new String(content, UTF_8)
         .replace("\\n", " ")
         .lines()
         .filter(line -> line.contains("#"))
@@ -142,7 +163,7 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
         .collect(Collectors.toSet());
   }
 
-  private static List<?> items(@Nullable Object value) {
+  private static List<?> asListOrEmpty(@Nullable Object value) {
     return value instanceof List<?> list ? list : List.of();
   }
 }

@@ -15,52 +15,65 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// Fills in a project's template for its version file, as setuptools-scm does.
 final class SetuptoolsScmTemplateMatcher {
-  private static final int MOST_CHARACTERS = 8192;
-  private static final Pattern FIELD = Pattern.compile("\\{\\{|}}|\\{[^{}]*}|[{}]");
-  private static final Pattern PART = Pattern.compile("(?<=\\+).+|[a-z]*\\d+!?");
+  private static final int MAX_TEMPLATE_CHARS = 8192;
+  private static final Pattern FORMAT_FIELD_PATTERN = Pattern.compile("\\{\\{|}}|\\{[^{}]*}|[{}]");
+  private static final Pattern VERSION_COMPONENT_PATTERN =
+      Pattern.compile("(?<=\\+).+|[a-z]*\\d+!?");
 
   private SetuptoolsScmTemplateMatcher() {}
 
   /// Whether a file is the trusted template for its path, with the release's version.
-  static boolean gives(PublishedAndExpectedFileTrees sides, String path) {
-    PredictedWheelContents plan = sides.project().plan();
+  static boolean matchesRenderedTemplate(PublishedAndExpectedFileTrees trees, String path) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
     Optional<String> template =
-        (sides.link == FileTreeComparisonKind.SOURCE
+        (trees.comparisonKind == FileTreeComparisonKind.SOURCE
                 ? Optional.of(path)
-                : plan.source(path).filter(_ -> sides.expected.has(path) || plan.owns(path)))
-            .flatMap(plan::versionTemplate)
-            .filter(text -> text.length() <= MOST_CHARACTERS);
-    if (template.isEmpty() || sides.shadows(path) || FileExecutionRisk.mayRunAtStart(path)) {
+                : predictedContents
+                    .findSourcePath(path)
+                    .filter(_ ->
+                        trees.expected.hasFile(path)
+                            || predictedContents.isInstalledPathInPackage(path)))
+            .flatMap(predictedContents::findVersionTemplate)
+            .filter(text -> text.length() <= MAX_TEMPLATE_CHARS);
+    if (template.isEmpty()
+        || trees.shadowsModuleOrPackage(path)
+        || FileExecutionRisk.mayRunAtPythonStartup(path)) {
       return false;
     }
-    String version = sides.release().version().toString();
-    List<String> forms =
-        tuples(version).flatMap(tuple -> fill(template.get(), version, tuple).stream()).toList();
+    String version = trees.release().version().toString();
+    List<String> renderedTexts =
+        computeVersionTuples(version)
+            .flatMap(versionTuple -> renderTemplate(template.get(), version, versionTuple).stream())
+            .toList();
     // Settings can hold a template that no build uses. So it replaces only a file that it has
     // written.
-    return forms.contains(sides.found.text(path))
-        && (sides.expected.has(path)
-            ? forms.contains(sides.expected.text(path))
-            : sides.link != FileTreeComparisonKind.REBUILD
-                && ArchiveMemberPaths.name(path).toLowerCase(Locale.ROOT).contains("version"));
+    return renderedTexts.contains(trees.published.readText(path))
+        && (trees.expected.hasFile(path)
+            ? renderedTexts.contains(trees.expected.readText(path))
+            : trees.comparisonKind != FileTreeComparisonKind.REBUILD
+                && ArchiveMemberPaths.fileName(path).toLowerCase(Locale.ROOT).contains("version"));
   }
 
-  static boolean isTuple(String version, String text) {
-    return tuples(version).map(SetuptoolsScmTemplateMatcher::literal).anyMatch(text::equals);
+  static boolean matchesVersionTuple(String version, String text) {
+    return computeVersionTuples(version)
+        .map(SetuptoolsScmTemplateMatcher::toPythonLiteral)
+        .anyMatch(text::equals);
   }
 
   /// Older releases leave out the epoch, and the numbers of a pre-release and a post-release.
-  private static Stream<List<String>> tuples(String version) {
+  private static Stream<List<String>> computeVersionTuples(String version) {
     return Stream.of(
             version,
             version.replaceFirst(
                 "^(?:\\d+!)?([\\d.]*\\d)(?:(?:a|b|rc)\\d+)?(?:\\.post\\d+)?", "$1"))
-        .map(text -> PART.matcher(text).results().map(MatchResult::group).toList());
+        .map(text ->
+            VERSION_COMPONENT_PATTERN.matcher(text).results().map(MatchResult::group).toList());
   }
 
   /// Empty if a field needs more than the version, such as the repository.
-  private static Optional<String> fill(String template, String version, List<String> tuple) {
-    Map<String, String> fields =
+  private static Optional<String> renderTemplate(
+      String template, String version, List<String> versionTuple) {
+    Map<String, String> valuesByPlaceholder =
         new HashMap<>(
             Map.of(
                 "{{",
@@ -72,26 +85,32 @@ final class SetuptoolsScmTemplateMatcher {
                 "{version!r}",
                 "'" + version + "'",
                 "{version_tuple}",
-                literal(tuple),
+                toPythonLiteral(versionTuple),
                 "{version_tuple!r}",
-                literal(tuple)));
-    for (int i = 0; i < tuple.size(); i++) {
-      fields.put("{version_tuple[" + i + "]}", tuple.get(i));
-      fields.put("{version_tuple[" + i + "]!r}", literal(tuple.get(i)));
+                toPythonLiteral(versionTuple)));
+    for (int i = 0; i < versionTuple.size(); i++) {
+      valuesByPlaceholder.put("{version_tuple[" + i + "]}", versionTuple.get(i));
+      valuesByPlaceholder.put("{version_tuple[" + i + "]!r}", toPythonLiteral(versionTuple.get(i)));
     }
-    return FIELD.matcher(template).results().map(MatchResult::group).allMatch(fields::containsKey)
+    return FORMAT_FIELD_PATTERN
+            .matcher(template)
+            .results()
+            .map(MatchResult::group)
+            .allMatch(valuesByPlaceholder::containsKey)
         ? Optional.of(
-            FIELD.matcher(template).replaceAll(field -> fields.getOrDefault(field.group(), "")))
+            FORMAT_FIELD_PATTERN
+                .matcher(template)
+                .replaceAll(field -> valuesByPlaceholder.getOrDefault(field.group(), "")))
         : Optional.empty();
   }
 
-  private static String literal(List<String> tuple) {
-    return tuple.stream()
-        .map(SetuptoolsScmTemplateMatcher::literal)
-        .collect(Collectors.joining(", ", "(", tuple.size() == 1 ? ",)" : ")"));
+  private static String toPythonLiteral(List<String> versionTuple) {
+    return versionTuple.stream()
+        .map(SetuptoolsScmTemplateMatcher::toPythonLiteral)
+        .collect(Collectors.joining(", ", "(", versionTuple.size() == 1 ? ",)" : ")"));
   }
 
-  private static String literal(String part) {
-    return part.matches("\\d+") ? part : "'" + part + "'";
+  private static String toPythonLiteral(String component) {
+    return component.matches("\\d+") ? component : "'" + component + "'";
   }
 }

@@ -16,14 +16,15 @@ import org.asaman.proof.tree.FileTree;
 /// A file that the build fills in from a template of the source, such as `__config__.py.in`. No
 /// value may leave its place: a literal in Python, and a single word in data.
 final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
-  private static final int MOST_BYTES = 256 << 10;
-  private static final int MOST_CANDIDATES = 5;
-  private static final Pattern PLACEHOLDER = Pattern.compile("@\\w+@|\\$\\{\\w+}");
-  private static final Pattern WORD = Pattern.compile("(?:[\\w.+/\\\\-]|\\$\\{\\w+}){0,200}");
-  private static final Pattern LINE = Pattern.compile("\\P{Cc}*");
+  private static final int MAX_FILE_BYTES = 256 << 10;
+  private static final int MAX_TEMPLATE_CANDIDATES = 5;
+  private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile("@\\w+@|\\$\\{\\w+}");
+  private static final Pattern SINGLE_WORD_PATTERN =
+      Pattern.compile("(?:[\\w.+/\\\\-]|\\$\\{\\w+}){0,200}");
+  private static final Pattern SINGLE_LINE_PATTERN = Pattern.compile("\\P{Cc}*");
 
   /// With one of these, a string can be a program or name one.
-  private static final Set<String> RUNS_STRINGS =
+  private static final Set<String> CODE_EXECUTION_IDENTIFIERS =
       Set.of(
           "exec",
           "eval",
@@ -38,65 +39,78 @@ final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
           "__path__");
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
-    return source(sides, path).isPresent();
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    return findSourcePath(trees, path).isPresent();
   }
 
   @Override
-  public Optional<String> source(PublishedAndExpectedFileTrees sides, String path) {
-    boolean python = path.endsWith(".py");
-    String name = ArchiveMemberPaths.name(path) + ".in";
-    List<String> templates = sides.sourcesByName.get().getOrDefault(name, List.of());
-    if (templates.isEmpty()
-        || !sides.found.has(path)
-        || !(python
-            ? !FileExecutionRisk.runsAtStart(path)
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    boolean isPythonFile = path.endsWith(".py");
+    String templateFileName = ArchiveMemberPaths.fileName(path) + ".in";
+    List<String> templatePaths =
+        trees.sourcePathsByFileName.get().getOrDefault(templateFileName, List.of());
+    if (templatePaths.isEmpty()
+        || !trees.published.hasFile(path)
+        || !(isPythonFile
+            ? !FileExecutionRisk.runsAtPythonStartup(path)
             : FileExecutionRisk.of(path) == FileExecutionRisk.DATA)
-        || !(sides.project().plan().isOpen() || sides.project().code().names(name))
-        || sides.source(path).isPresent()
-        || !sides.isOwn(path)
-        || sides.shadows(path)) {
+        || !(trees.project().predictedContents().isIncomplete()
+            || trees.project().buildScripts().referencesPathSegment(templateFileName))
+        || trees.findSourcePath(path).isPresent()
+        || !trees.isInProjectPackage(path)
+        || trees.shadowsModuleOrPackage(path)) {
       return Optional.empty();
     }
     // The template of a module is beside it, or outside all packages.
     return Stream.concat(
-            sides.source(path + ".in").stream(),
-            templates.stream()
-                .limit(MOST_CANDIDATES)
-                .filter(template ->
-                    CopiedSourceFileRule.mayBeInput(template)
-                        && !(python && sides.project().plan().isInPackage(template))))
-        .filter(template ->
-            text(sides.project().files(), template)
-                .flatMap(pattern ->
-                    text(sides.found, path)
-                        .filter(
-                            text -> python ? isPython(pattern, text) : fits(pattern, text, WORD)))
+            trees.findSourcePath(path + ".in").stream(),
+            templatePaths.stream()
+                .limit(MAX_TEMPLATE_CANDIDATES)
+                .filter(templatePath ->
+                    CopiedSourceFileRule.isEligibleSourceFile(templatePath)
+                        && !(isPythonFile
+                            && trees
+                                .project()
+                                .predictedContents()
+                                .isSourcePathInPackage(templatePath))))
+        .filter(templatePath ->
+            readText(trees.project().files(), templatePath)
+                .flatMap(templateText ->
+                    readText(trees.published, path)
+                        .filter(text ->
+                            isPythonFile
+                                ? matchesPythonTemplate(templateText, text)
+                                : matchesTemplate(templateText, text, SINGLE_WORD_PATTERN)))
                 .isPresent())
         .findFirst();
   }
 
-  private static Optional<String> text(FileTree tree, String path) {
-    return tree.content(path, MOST_BYTES).map(FileContentClassifier::withLf);
+  private static Optional<String> readText(FileTree tree, String path) {
+    return tree.readBytes(path, MAX_FILE_BYTES).map(FileContentClassifier::decodeLatin1WithLf);
   }
 
-  private static boolean isPython(String template, String text) {
-    if (!fits(template, text, LINE)) {
+  private static boolean matchesPythonTemplate(String template, String text) {
+    if (!matchesTemplate(template, text, SINGLE_LINE_PATTERN)) {
       return false;
     }
     try {
-      List<PythonToken> expected = PythonTokenizer.tokenize(template);
-      Iterator<PythonToken> found = PythonTokenizer.tokenize(text).iterator();
-      int at = 0;
-      while (at < expected.size() && found.hasNext()) {
-        PythonToken token = expected.get(at);
-        boolean bare = token.is("@") && at + 2 < expected.size() && expected.get(at + 2).is("@");
-        if (!(bare ? isLiteral(found.next()) : isSame(token, found.next()))) {
+      List<PythonToken> templateTokens = PythonTokenizer.tokenize(template);
+      Iterator<PythonToken> publishedTokens = PythonTokenizer.tokenize(text).iterator();
+      int tokenIndex = 0;
+      while (tokenIndex < templateTokens.size() && publishedTokens.hasNext()) {
+        PythonToken token = templateTokens.get(tokenIndex);
+        boolean isUnquotedPlaceholder =
+            token.is("@")
+                && tokenIndex + 2 < templateTokens.size()
+                && templateTokens.get(tokenIndex + 2).is("@");
+        if (!(isUnquotedPlaceholder
+            ? isLiteral(publishedTokens.next())
+            : matchesTemplateToken(token, publishedTokens.next()))) {
           return false;
         }
-        at += bare ? 3 : 1;
+        tokenIndex += isUnquotedPlaceholder ? 3 : 1;
       }
-      return at == expected.size();
+      return tokenIndex == templateTokens.size();
     } catch (IllegalArgumentException _) {
       return false;
     }
@@ -108,31 +122,36 @@ final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
         || Stream.of("True", "False", "None").anyMatch(token::is);
   }
 
-  private static boolean isSame(PythonToken expected, PythonToken found) {
-    return expected.kind() == PythonToken.Kind.STRING
-        ? found.kind() == PythonToken.Kind.STRING
-            && fits(expected.text(), found.text(), Pattern.compile("(?s).*"))
-        : expected.equals(found) && !RUNS_STRINGS.contains(expected.text());
+  private static boolean matchesTemplateToken(
+      PythonToken templateToken, PythonToken publishedToken) {
+    return templateToken.kind() == PythonToken.Kind.STRING
+        ? publishedToken.kind() == PythonToken.Kind.STRING
+            && matchesTemplate(
+                templateToken.text(), publishedToken.text(), Pattern.compile("(?s).*"))
+        : templateToken.equals(publishedToken)
+            && !CODE_EXECUTION_IDENTIFIERS.contains(templateToken.text());
   }
 
   /// Whether a text is the template with such a value for each placeholder. Each value ends where
   /// the template's next text first comes.
-  private static boolean fits(String template, String text, Pattern value) {
-    String[] fixed = PLACEHOLDER.split(template, -1);
-    int at = fixed[0].length();
-    if (!text.startsWith(fixed[0])) {
+  private static boolean matchesTemplate(String template, String text, Pattern valuePattern) {
+    String[] literalSegments = PLACEHOLDER_PATTERN.split(template, -1);
+    int offset = literalSegments[0].length();
+    if (!text.startsWith(literalSegments[0])) {
       return false;
     }
-    for (int i = 1; i < fixed.length; i++) {
-      int end =
-          i == fixed.length - 1 ? text.length() - fixed[i].length() : text.indexOf(fixed[i], at);
-      if (end < at
-          || !text.startsWith(fixed[i], end)
-          || !value.matcher(text).region(at, end).matches()) {
+    for (int i = 1; i < literalSegments.length; i++) {
+      int valueEnd =
+          i == literalSegments.length - 1
+              ? text.length() - literalSegments[i].length()
+              : text.indexOf(literalSegments[i], offset);
+      if (valueEnd < offset
+          || !text.startsWith(literalSegments[i], valueEnd)
+          || !valuePattern.matcher(text).region(offset, valueEnd).matches()) {
         return false;
       }
-      at = end + fixed[i].length();
+      offset = valueEnd + literalSegments[i].length();
     }
-    return at == text.length();
+    return offset == text.length();
   }
 }

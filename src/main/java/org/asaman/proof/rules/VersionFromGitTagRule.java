@@ -15,123 +15,162 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// A release job writes the tag's version over the one in the commit. Nothing else in the file may
 /// change. [RewrittenTomlManifestRule] does the same for TOML.
 public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
-  private static final Pattern NOTHING =
+  private static final Pattern PLACEHOLDER_VERSION_PATTERN =
       Pattern.compile(
           "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
-  private static final Pattern FIRST = Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
+  private static final Pattern INITIAL_VERSION_PATTERN =
+      Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
 
   /// The files in which a project states its own version, and not that of something it bundles.
-  private static final Pattern OWN_FILE =
+  private static final Pattern PROJECT_VERSION_FILE_PATTERN =
       Pattern.compile(
           "(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
 
-  private static final Pattern STATED =
+  private static final Pattern VERSION_ASSIGNMENT_PATTERN =
       Pattern.compile(
           "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?(?:_*+version_*+ = (?=_*+version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
               + "(?<value>\\{\\{ \\w++ }}|[^'\"\\\\\\s]*+)(?<tail>.*+)");
-  private static final Pattern TUPLE =
+  private static final Pattern TUPLE_ASSIGNMENT_PATTERN =
       Pattern.compile(
           "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
 
   /// Whether the commit's own tag names the release, and so outweighs the version in its files. In
   /// a subfolder the tag may be another project's, so it must have the name, or the files a
   /// placeholder.
-  public static boolean outweighs(StaticallyAnalyzedProject project, String stated) {
+  public static boolean tagOverridesVersion(
+      StaticallyAnalyzedProject project, String declaredVersion) {
     return project.files() instanceof CommitFileTree commit
         && commit.commit().tag().isPresent()
-        && (commit.folder().isEmpty()
+        && (commit.projectDirectory().isEmpty()
             || ProjectName.normalize(commit.commit().tag().orElseThrow())
                 .matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*")
-            || NOTHING.matcher(stated).matches()
-            || FIRST.matcher(stated).matches());
+            || PLACEHOLDER_VERSION_PATTERN.matcher(declaredVersion).matches()
+            || INITIAL_VERSION_PATTERN.matcher(declaredVersion).matches());
   }
 
   @Override
-  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
-        || !sides.expected.has(path)
-        || sides.project().metadata().version().filter(stated -> isNew(sides, stated)).isPresent()
-        || !outweighs(sides.project(), sides.project().metadata().version().orElse(""))) {
+        || !trees.expected.hasFile(path)
+        || trees
+            .project()
+            .metadata()
+            .version()
+            .filter(declaredVersion -> isReleaseVersion(trees, declaredVersion))
+            .isPresent()
+        || !tagOverridesVersion(trees.project(), trees.project().metadata().version().orElse(""))) {
       return false;
     }
-    return sides.both(
+    return trees.bothContentsMatch(
         path,
-        (content, stored) -> {
-          String found = FileContentClassifier.withLf(content);
-          String expected = FileContentClassifier.withLf(stored);
-          if (ArchiveMemberPaths.name(path).matches("(?i)_*+version(\\.txt)?")) {
-            return expected.strip().matches("\\S{0,40}")
-                && isNew(sides, found.strip())
-                && isOld(sides, path, expected.strip(), true);
+        (publishedContent, committedContent) -> {
+          String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
+          String committedText = FileContentClassifier.decodeLatin1WithLf(committedContent);
+          if (ArchiveMemberPaths.fileName(path).matches("(?i)_*+version(\\.txt)?")) {
+            return committedText.strip().matches("\\S{0,40}")
+                && isReleaseVersion(trees, publishedText.strip())
+                && isReplaceableVersion(trees, path, committedText.strip(), true);
           }
-          List<String> now = List.of(found.split("\n", -1));
-          List<String> before = List.of(expected.split("\n", -1));
-          return now.size() == before.size()
-              && IntStream.range(0, now.size())
-                  .filter(line -> !now.get(line).equals(before.get(line)))
-                  .allMatch(line ->
-                      now.get(line).length() + before.get(line).length() < 1000
-                          && !isOfRegistry(before, line)
-                          && (isWritten(sides, path, before.get(line), now.get(line))
-                              || isTuple(sides, path, before.get(line), now.get(line))));
+          List<String> publishedLines = List.of(publishedText.split("\n", -1));
+          List<String> committedLines = List.of(committedText.split("\n", -1));
+          return publishedLines.size() == committedLines.size()
+              && IntStream.range(0, publishedLines.size())
+                  .filter(lineIndex ->
+                      !publishedLines.get(lineIndex).equals(committedLines.get(lineIndex)))
+                  .allMatch(lineIndex ->
+                      publishedLines.get(lineIndex).length()
+                                  + committedLines.get(lineIndex).length()
+                              < 1000
+                          && !isDependencyVersionLine(committedLines, lineIndex)
+                          && (isVersionAssignmentUpdate(
+                                  trees,
+                                  path,
+                                  committedLines.get(lineIndex),
+                                  publishedLines.get(lineIndex))
+                              || isVersionTupleUpdate(
+                                  trees,
+                                  path,
+                                  committedLines.get(lineIndex),
+                                  publishedLines.get(lineIndex))));
         });
   }
 
   /// In a lock, the line after a dependency's version says where it comes from.
-  private static boolean isOfRegistry(List<String> lines, int line) {
-    return line + 1 < lines.size()
-        && lines.get(line + 1).matches("source = (\"|\\{ (registry|git|url)).*");
+  private static boolean isDependencyVersionLine(List<String> lines, int lineIndex) {
+    return lineIndex + 1 < lines.size()
+        && lines.get(lineIndex + 1).matches("source = (\"|\\{ (registry|git|url)).*");
   }
 
   /// Any other `version` may be that of a protocol, so it must have held the project's version.
-  private static boolean isWritten(
-      PublishedAndExpectedFileTrees sides, String path, String before, String now) {
-    Matcher old = STATED.matcher(before);
-    if (!old.matches()
-        || !now.startsWith(old.group("head"))
-        || !now.endsWith(old.group("tail"))
-        || now.length() < old.group("head").length() + old.group("tail").length()) {
+  private static boolean isVersionAssignmentUpdate(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String committedLine,
+      String publishedLine) {
+    Matcher committedMatcher = VERSION_ASSIGNMENT_PATTERN.matcher(committedLine);
+    if (!committedMatcher.matches()
+        || !publishedLine.startsWith(committedMatcher.group("head"))
+        || !publishedLine.endsWith(committedMatcher.group("tail"))
+        || publishedLine.length()
+            < committedMatcher.group("head").length() + committedMatcher.group("tail").length()) {
       return false;
     }
-    String value = old.group("value");
-    boolean inCode = path.endsWith(".py") && !path.equals("setup.py");
-    boolean own = old.group("name").startsWith("__");
-    return isNew(
-            sides,
-            now.substring(old.group("head").length(), now.length() - old.group("tail").length()))
-        && (!path.endsWith(".py") || old.group("head").matches(".*['\"]"))
-        && (!inCode || (old.group("call") == null && (own || old.group("indent").isEmpty())))
-        && isOld(sides, path, value, own);
+    String oldVersion = committedMatcher.group("value");
+    boolean isPythonModule = path.endsWith(".py") && !path.equals("setup.py");
+    boolean isDunderVersion = committedMatcher.group("name").startsWith("__");
+    return isReleaseVersion(
+            trees,
+            publishedLine.substring(
+                committedMatcher.group("head").length(),
+                publishedLine.length() - committedMatcher.group("tail").length()))
+        && (!path.endsWith(".py") || committedMatcher.group("head").matches(".*['\"]"))
+        && (!isPythonModule
+            || (committedMatcher.group("call") == null
+                && (isDunderVersion || committedMatcher.group("indent").isEmpty())))
+        && isReplaceableVersion(trees, path, oldVersion, isDunderVersion);
   }
 
-  /// @param named whether the place can mean nothing but a project's version
-  private static boolean isOld(
-      PublishedAndExpectedFileTrees sides, String path, String value, boolean named) {
-    Optional<String> stated = sides.project().metadata().version();
-    return outweighs(sides.project(), value)
-        && (stated.equals(Optional.of(value))
-            || (OWN_FILE.matcher(path).matches()
-                && (NOTHING.matcher(value).matches()
-                    || (named && stated.isEmpty() && value.contains(".")))));
+  /// @param hasUnambiguousName whether the place can mean nothing but a project's version
+  private static boolean isReplaceableVersion(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String oldVersion,
+      boolean hasUnambiguousName) {
+    Optional<String> declaredVersion = trees.project().metadata().version();
+    return tagOverridesVersion(trees.project(), oldVersion)
+        && (declaredVersion.equals(Optional.of(oldVersion))
+            || (PROJECT_VERSION_FILE_PATTERN.matcher(path).matches()
+                && (PLACEHOLDER_VERSION_PATTERN.matcher(oldVersion).matches()
+                    || (hasUnambiguousName
+                        && declaredVersion.isEmpty()
+                        && oldVersion.contains(".")))));
   }
 
-  private static boolean isTuple(
-      PublishedAndExpectedFileTrees sides, String path, String before, String now) {
-    Matcher old = TUPLE.matcher(before);
-    Matcher found = TUPLE.matcher(now);
-    return old.matches()
-        && found.matches()
-        && isOld(sides, path, dotted(old.group(2)), old.group(1).startsWith("__"))
-        && (old.group(1) + old.group(3)).equals(found.group(1) + found.group(3))
-        && isNew(sides, dotted(found.group(2)));
+  private static boolean isVersionTupleUpdate(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String committedLine,
+      String publishedLine) {
+    Matcher committedMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(committedLine);
+    Matcher publishedMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(publishedLine);
+    return committedMatcher.matches()
+        && publishedMatcher.matches()
+        && isReplaceableVersion(
+            trees,
+            path,
+            tupleToVersionString(committedMatcher.group(2)),
+            committedMatcher.group(1).startsWith("__"))
+        && (committedMatcher.group(1) + committedMatcher.group(3))
+            .equals(publishedMatcher.group(1) + publishedMatcher.group(3))
+        && isReleaseVersion(trees, tupleToVersionString(publishedMatcher.group(2)));
   }
 
-  private static String dotted(String tuple) {
+  private static String tupleToVersionString(String tuple) {
     return tuple.replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", "");
   }
 
-  static boolean isNew(PublishedAndExpectedFileTrees sides, String text) {
+  static boolean isReleaseVersion(PublishedAndExpectedFileTrees trees, String text) {
     return text.matches("[\\w.+!-]{1,100}")
-        && Version.tryParse(text).equals(Optional.of(sides.release().version()));
+        && Version.tryParse(text).equals(Optional.of(trees.release().version()));
   }
 }

@@ -21,7 +21,7 @@ public final class WheelEquivalenceCheck {
   private WheelEquivalenceCheck() {}
 
   /// What differs at a path.
-  public enum Aspect {
+  public enum MismatchKind {
     /// The bytes, or whether the file is there at all.
     CONTENT,
     LINK,
@@ -31,62 +31,65 @@ public final class WheelEquivalenceCheck {
   }
 
   /// One thing that the two wheels install differently.
-  public record Mismatch(String path, Aspect aspect) {}
+  public record InstallMismatch(String path, MismatchKind kind) {}
 
   /// Whether the archives have the same bytes, once the built one has the published timestamps.
   ///
-  /// @param copy where the built wheel with those timestamps is written
-  public static boolean isSameButForTimes(Path published, Path built, Path copy)
-      throws IOException {
-    if (Files.size(built) != Files.size(published)) {
+  /// @param adjustedCopy where the built wheel with those timestamps is written
+  public static boolean isIdenticalExceptForTimestamps(
+      Path published, Path rebuilt, Path adjustedCopy) throws IOException {
+    if (Files.size(rebuilt) != Files.size(published)) {
       return false;
     }
-    ZipTimestampCopier.copy(built, published, copy);
-    return Files.mismatch(copy, published) < 0;
+    ZipTimestampCopier.copy(rebuilt, published, adjustedCopy);
+    return Files.mismatch(adjustedCopy, published) < 0;
   }
 
   /// Empty if the two install the same.
-  public static Set<Mismatch> mismatches(
-      Release release, WheelFileTree published, WheelFileTree built) {
-    DistInfoEquivalenceCheck info =
-        new DistInfoEquivalenceCheck(built.infoFolder(release), published, built);
-    Set<Mismatch> found = new LinkedHashSet<>();
-    for (String path : union(published.paths(), built.paths())) {
-      boolean inBoth = published.has(path) && built.has(path);
-      boolean equal = inBoth && published.fingerprint(path).equals(built.fingerprint(path));
-      if (published.isLink(path) != built.isLink(path)) {
-        found.add(new Mismatch(path, Aspect.LINK));
-      } else if (!equal && !info.meansTheSame(path)) {
-        found.add(new Mismatch(path, Aspect.CONTENT));
+  public static Set<InstallMismatch> findMismatches(
+      Release release, WheelFileTree published, WheelFileTree rebuilt) {
+    DistInfoEquivalenceCheck distInfoCheck =
+        new DistInfoEquivalenceCheck(rebuilt.findDistInfoDirectory(release), published, rebuilt);
+    Set<InstallMismatch> mismatches = new LinkedHashSet<>();
+    for (String path : union(published.paths(), rebuilt.paths())) {
+      boolean isInBothWheels = published.hasFile(path) && rebuilt.hasFile(path);
+      boolean hasSameContent =
+          isInBothWheels && published.fingerprint(path).equals(rebuilt.fingerprint(path));
+      if (published.isSymlink(path) != rebuilt.isSymlink(path)) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.LINK));
+      } else if (!hasSameContent && !distInfoCheck.isEquivalent(path)) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.CONTENT));
       }
-      if (inBoth && !hasSameMode(published.member(path), built.member(path))) {
-        found.add(new Mismatch(path, Aspect.EXECUTABLE_BIT));
-      }
-    }
-    Set<String> ofPublished = published.emptyFolders();
-    Set<String> ofBuilt = built.emptyFolders();
-    for (String folder : union(ofPublished, ofBuilt)) {
-      if (ofPublished.contains(folder) != ofBuilt.contains(folder)) {
-        found.add(new Mismatch(folder, Aspect.EMPTY_FOLDER));
+      if (isInBothWheels && !hasSameExecutableBits(published.member(path), rebuilt.member(path))) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.EXECUTABLE_BIT));
       }
     }
-    return found;
+    Set<String> publishedEmptyDirectories = published.emptyDirectories();
+    Set<String> rebuiltEmptyDirectories = rebuilt.emptyDirectories();
+    for (String directory : union(publishedEmptyDirectories, rebuiltEmptyDirectories)) {
+      if (publishedEmptyDirectories.contains(directory)
+          != rebuiltEmptyDirectories.contains(directory)) {
+        mismatches.add(new InstallMismatch(directory, MismatchKind.EMPTY_FOLDER));
+      }
+    }
+    return mismatches;
   }
 
   /// Whether two texts of METADATA or PKG-INFO differ only in how they describe the package.
-  public static boolean isSameMetadata(byte[] one, byte[] other) {
-    return DistInfoEquivalenceCheck.metadata(one).equals(DistInfoEquivalenceCheck.metadata(other));
+  public static boolean isEquivalentMetadata(byte[] first, byte[] second) {
+    return DistInfoEquivalenceCheck.extractSignificantHeaders(first)
+        .equals(DistInfoEquivalenceCheck.extractSignificantHeaders(second));
   }
 
-  private static boolean hasSameMode(ZipMember one, ZipMember other) {
-    return one.isExecutableForPip() == other.isExecutableForPip()
-        && one.isExecutableForUv() == other.isExecutableForUv()
-        && one.isExecutable() == other.isExecutable();
+  private static boolean hasSameExecutableBits(ZipMember first, ZipMember second) {
+    return first.isExecutableForPip() == second.isExecutableForPip()
+        && first.isExecutableForUv() == second.isExecutableForUv()
+        && first.isExecutable() == second.isExecutable();
   }
 
-  private static Set<String> union(Set<String> one, Set<String> other) {
-    Set<String> both = new TreeSet<>(one);
-    both.addAll(other);
-    return both;
+  private static Set<String> union(Set<String> first, Set<String> second) {
+    Set<String> allPaths = new TreeSet<>(first);
+    allPaths.addAll(second);
+    return allPaths;
   }
 }

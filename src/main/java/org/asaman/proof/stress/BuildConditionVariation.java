@@ -26,13 +26,14 @@ public enum BuildConditionVariation {
   CPU_COUNT(
       "1",
       "7",
-      (build, count) -> build.withExecutionProperty(SandboxExecutionSettings.PROCESSORS, count)),
+      (variant, count) ->
+          variant.withExecutionProperty(SandboxExecutionSettings.PROCESSORS, count)),
   /// How many jobs build tools are told to run at once.
   JOBS(
       "1",
       "5",
-      (build, jobs) ->
-          build
+      (variant, jobs) ->
+          variant
               .withVariable("MAKEFLAGS", "-j" + jobs)
               .withVariable("MAX_JOBS", jobs)
               .withVariable("CMAKE_BUILD_PARALLEL_LEVEL", jobs)
@@ -42,98 +43,104 @@ public enum BuildConditionVariation {
   KERNEL(
       "2.6",
       "2.6",
-      (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
+      (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
   CALLER(
       "other",
       "other",
-      (build, caller) -> build.withExecutionProperty(SandboxExecutionSettings.CALLER, caller)),
+      (variant, caller) -> variant.withExecutionProperty(SandboxExecutionSettings.CALLER, caller)),
   /// The folder in which the build runs.
   PATH(
       "/tmp/elsewhere",
       "/tmp/and/in/yet/another-place",
-      (build, folder) -> build.withBuildRoot(folder.substring(1))),
+      (variant, directory) -> variant.withBuildRoot(directory.substring(1))),
   HOME(
       "/tmp/home-of-someone",
       "/tmp/homes/other",
-      (build, folder) -> build.withVariable("HOME", folder)),
+      (variant, directory) -> variant.withVariable("HOME", directory)),
   /// Name and number of the user and the group.
   USER("someone:4321", "other:98", BuildConditionVariation::withUser),
   HOSTNAME(
       "elsewhere",
       "host-2.example",
-      (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.HOST_NAME, name)),
+      (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.HOST_NAME, name)),
   /// The permissions that new files do not get.
   UMASK("077", "002", BuildVariant::withUmask),
   /// The language and the encoding.
   LOCALE(
       "C",
       "POSIX",
-      (build, locale) ->
-          build
+      (variant, locale) ->
+          variant
               .withVariable("LC_ALL", locale)
               .withVariable("LANG", "tr_TR")
               .withVariable("LANGUAGE", "tr")),
-  TIMEZONE("GMT-14", "GMT+12", (build, zone) -> build.withVariable("TZ", zone)),
+  TIMEZONE("GMT-14", "GMT+12", (variant, zone) -> variant.withVariable("TZ", zone)),
   /// The seed of Python's hashes, which the order of sets comes from.
-  HASH_SEED("4242", "1717", (build, seed) -> build.withVariable("PYTHONHASHSEED", seed)),
+  HASH_SEED("4242", "1717", (variant, seed) -> variant.withVariable("PYTHONHASHSEED", seed)),
   /// The order in which the files of the source are listed.
-  FILE_ORDER("reversed", "shuffled", (build, order) -> build.withRunnerOption("order", order)),
+  FILE_ORDER("reversed", "shuffled", (variant, order) -> variant.withRunnerOption("order", order)),
   /// The times of the source's files.
   MTIMES(
       "10000000",
       "100000000",
-      (build, seconds) -> build.withRunnerOption("mtime_spread", Integer.parseInt(seconds))),
+      (variant, seconds) -> variant.withRunnerOption("mtime_spread", Integer.parseInt(seconds))),
   /// A terminal to write to.
   TERMINAL(
       "xterm-256color",
       "vt100",
-      (build, type) ->
-          build
+      (variant, terminalType) ->
+          variant
               .withRunnerOption("terminal", true)
-              .withVariable("TERM", type)
+              .withVariable("TERM", terminalType)
               .withVariable("COLUMNS", "99")),
   /// Environment variables that have nothing to do with a build.
   ENVIRONMENT(
       "CI",
       "BUILD_NUMBER",
-      (build, name) ->
-          build.withVariable(name, "true").withVariable("EDITOR", "ed").withVariable("SHLVL", "3"));
+      (variant, name) ->
+          variant
+              .withVariable(name, "true")
+              .withVariable("EDITOR", "ed")
+              .withVariable("SHLVL", "3"));
 
   /// What decides the verdict: no build fixes it.
-  public static final Set<BuildConditionVariation> DECIDING =
+  public static final Set<BuildConditionVariation> REQUIRED_FOR_REPRODUCIBILITY =
       EnumSet.of(CLOCK, CPU_COUNT, JOBS, KERNEL, CALLER);
 
   /// All that may be tried without protection; who starts the build cannot be seen in any.
   public static final Set<BuildConditionVariation> ALL =
       EnumSet.allOf(BuildConditionVariation.class);
 
-  private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
+  private static final DateTimeFormatter FAKETIME_FORMAT =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
-  private final String first;
-  private final String second;
+  private final String firstRoundValue;
+  private final String secondRoundValue;
 
   @SuppressWarnings("ImmutableEnumChecker") // a function without state
-  private final BiFunction<BuildVariant, String, BuildVariant> change;
+  private final BiFunction<BuildVariant, String, BuildVariant> applyValue;
 
-  /// @param change has a build vary by one of the two values
+  /// @param applyValue has a build vary by one of the two values
   BuildConditionVariation(
-      String first, String second, BiFunction<BuildVariant, String, BuildVariant> change) {
-    this.first = first;
-    this.second = second;
-    this.change = change;
+      String firstRoundValue,
+      String secondRoundValue,
+      BiFunction<BuildVariant, String, BuildVariant> applyValue) {
+    this.firstRoundValue = firstRoundValue;
+    this.secondRoundValue = secondRoundValue;
+    this.applyValue = applyValue;
   }
 
-  BuildVariant apply(BuildVariant build, ReproducibilityCheckRound round) {
-    return change.apply(build, value(round));
+  BuildVariant apply(BuildVariant variant, ReproducibilityCheckRound round) {
+    return applyValue.apply(variant, valueForRound(round));
   }
 
-  private String value(ReproducibilityCheckRound round) {
-    return round == ReproducibilityCheckRound.FIRST ? first : second;
+  private String valueForRound(ReproducibilityCheckRound round) {
+    return round == ReproducibilityCheckRound.FIRST ? firstRoundValue : secondRoundValue;
   }
 
   /// What it shows, mostly of its own name.
-  BuildDifferenceCause influence() {
+  BuildDifferenceCause toDifferenceCause() {
     return switch (this) {
       case CLOCK, MTIMES -> BuildDifferenceCause.TIME;
       case CALLER, TERMINAL -> BuildDifferenceCause.ENVIRONMENT;
@@ -141,33 +148,38 @@ public enum BuildConditionVariation {
     };
   }
 
-  private static BuildVariant withClock(BuildVariant build, String time) {
+  private static BuildVariant withClock(BuildVariant variant, String time) {
     return time.startsWith("+")
-        ? build.withExecutionProperty(SandboxExecutionSettings.CLOCK, time)
-        : withClockStopped(build, time);
+        ? variant.withExecutionProperty(SandboxExecutionSettings.CLOCK, time)
+        : withFrozenClock(variant, time);
   }
 
   /// Lets the clock stand at a moment; libfaketime takes the local time of the build's zone.
-  static BuildVariant withClockStopped(BuildVariant build, String moment) {
-    String zone = build.variable("TZ").orElse("GMT+0");
+  static BuildVariant withFrozenClock(BuildVariant variant, String isoInstant) {
+    String zone = variant.variable("TZ").orElse("GMT+0");
     // POSIX counts zones westward.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));
-    return build.withExecutionProperty(
+    return variant.withExecutionProperty(
         SandboxExecutionSettings.CLOCK,
-        Instant.parse(moment).atOffset(ZoneOffset.UTC).minusHours(hoursWest).format(LOCAL));
+        Instant.parse(isoInstant)
+            .atOffset(ZoneOffset.UTC)
+            .minusHours(hoursWest)
+            .format(FAKETIME_FORMAT));
   }
 
-  private static BuildVariant withUser(BuildVariant build, String user) {
+  private static BuildVariant withUser(BuildVariant variant, String user) {
     String name = user.split(":")[0];
-    return build
+    return variant
         .withExecutionProperty(SandboxExecutionSettings.USER, user)
         .withVariable("USER", name)
         .withVariable("LOGNAME", name);
   }
 
   /// The variation of a name, as in `--vary`.
-  public static Optional<BuildConditionVariation> named(String name) {
-    return Arrays.stream(values()).filter(v -> v.toString().equals(name)).findFirst();
+  public static Optional<BuildConditionVariation> findByName(String name) {
+    return Arrays.stream(values())
+        .filter(variation -> variation.toString().equals(name))
+        .findFirst();
   }
 
   /// Names and values, as reports have them: `clock=+400d, jobs=1`; `nothing` for none.
@@ -176,7 +188,7 @@ public enum BuildConditionVariation {
     return variations.isEmpty()
         ? "nothing"
         : variations.stream()
-            .map(variation -> variation + "=" + variation.value(round))
+            .map(variation -> variation + "=" + variation.valueForRound(round))
             .collect(Collectors.joining(", "));
   }
 

@@ -9,23 +9,26 @@ import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
 /// Rebuilds one wheel with variations.
 ///
-/// @param freeNames whether temporary files have names of their own, as without protection
+/// @param usesRandomTempFileNames whether temporary files have names of their own, as without
+///   protection
 record BuildConditionVariationRunner(
-    VariedConditionsWheelRebuilder rebuilds, BuiltWheel ready, boolean freeNames) {
+    VariedConditionsWheelRebuilder rebuilder,
+    BuiltWheel originalWheel,
+    boolean usesRandomTempFileNames) {
   /// Where the clock stands still when it is not what is varied.
-  private static final String STOPPED = "2027-02-03T04:05:06Z";
+  private static final String FROZEN_CLOCK_TIME = "2027-02-03T04:05:06Z";
 
-  /// @param stopped whether the clock stands still, unless it is one of the variations
-  /// @param turn tells rebuilds apart in which nothing else is different
-  RebuildResult of(
+  /// @param freezeClock whether the clock stands still, unless it is one of the variations
+  /// @param nonce tells rebuilds apart in which nothing else is different
+  RebuildResult rebuildWith(
       Collection<BuildConditionVariation> variations,
       ReproducibilityCheckRound round,
-      boolean stopped,
-      int turn)
+      boolean freezeClock,
+      int nonce)
       throws InterruptedException {
-    BuildVariant variant = plain();
-    if (turn > 0) {
-      variant = variant.withExecutionProperty(SandboxExecutionSettings.NONCE, "" + turn);
+    BuildVariant variant = createBaselineVariant();
+    if (nonce > 0) {
+      variant = variant.withExecutionProperty(SandboxExecutionSettings.NONCE, "" + nonce);
     }
     for (BuildConditionVariation variation : variations) {
       if (variation != BuildConditionVariation.CLOCK) {
@@ -35,21 +38,24 @@ record BuildConditionVariationRunner(
     // The clock comes last: how it is set depends on the time zone.
     if (variations.contains(BuildConditionVariation.CLOCK)) {
       variant = BuildConditionVariation.CLOCK.apply(variant, round);
-    } else if (stopped) {
-      variant = BuildConditionVariation.withClockStopped(variant, STOPPED);
+    } else if (freezeClock) {
+      variant = BuildConditionVariation.withFrozenClock(variant, FROZEN_CLOCK_TIME);
     }
-    return rebuilds.rebuild(ready, variant);
+    return rebuilder.rebuild(originalWheel, variant);
   }
 
   /// A rebuild with one more environment variable, which means nothing to anyone.
-  RebuildResult withAnyVariable(boolean stopped) throws InterruptedException {
-    BuildVariant variant = plain().withVariable("ASAMAN_MEANS_NOTHING", "1");
-    return rebuilds.rebuild(
-        ready, stopped ? BuildConditionVariation.withClockStopped(variant, STOPPED) : variant);
+  RebuildResult rebuildWithDummyVariable(boolean freezeClock) throws InterruptedException {
+    BuildVariant variant = createBaselineVariant().withVariable("ASAMAN_MEANS_NOTHING", "1");
+    return rebuilder.rebuild(
+        originalWheel,
+        freezeClock
+            ? BuildConditionVariation.withFrozenClock(variant, FROZEN_CLOCK_TIME)
+            : variant);
   }
 
-  private BuildVariant plain() {
-    return freeNames
+  private BuildVariant createBaselineVariant() {
+    return usesRandomTempFileNames
         ? BuildVariant.NONE.withRunnerOption("random_temporary_names", true)
         : BuildVariant.NONE;
   }

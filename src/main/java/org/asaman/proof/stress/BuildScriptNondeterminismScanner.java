@@ -15,58 +15,63 @@ import org.asaman.proof.compare.BuildDifferenceCause;
 /// The scripts beside a project's settings, such as setup.py: lines of them often make a wheel
 /// depend on something.
 public final class BuildScriptNondeterminismScanner {
-  private static final long LARGEST = 1L << 20;
+  private static final long MAX_SCRIPT_BYTES = 1L << 20;
 
   /// What a line has that may bring an influence in.
-  private static final Map<BuildDifferenceCause, Pattern> SIGNS =
+  private static final Map<BuildDifferenceCause, Pattern> SUSPECT_PATTERNS_BY_CAUSE =
       Map.ofEntries(
-          sign(
+          createPatternEntry(
               BuildDifferenceCause.TIME,
               "time\\.time\\(|ctime|strftime|\\.(now|utcnow|today)\\(|getmtime"),
-          sign(BuildDifferenceCause.TIMEZONE, "localtime|strftime|\\.now\\(|fromtimestamp"),
-          sign(BuildDifferenceCause.PATH, "getcwd|\\.cwd\\(|abspath|realpath|\\.resolve\\("),
-          sign(BuildDifferenceCause.HOME, "expanduser|\\.home\\("),
-          sign(BuildDifferenceCause.USER, "getuser|getlogin|getpwuid"),
-          sign(BuildDifferenceCause.HOSTNAME, "gethostname|getfqdn|\\.node\\(|uname"),
-          sign(BuildDifferenceCause.UMASK, "umask|chmod"),
-          sign(BuildDifferenceCause.LOCALE, "locale|strcoll"),
-          sign(BuildDifferenceCause.HASH_SEED, "\\b(frozen)?set\\(|\\bhash\\(|= *\\{ *['\"][^:]*$"),
-          sign(BuildDifferenceCause.FILE_ORDER, "listdir|scandir|glob|iterdir|os\\.walk"),
-          sign(BuildDifferenceCause.CPU_COUNT, "cpu_count"),
-          sign(BuildDifferenceCause.JOBS, "Pool|Thread|imap_unordered|as_completed"),
-          sign(BuildDifferenceCause.ENVIRONMENT, "environ|getenv"),
-          sign(BuildDifferenceCause.KERNEL, "platform\\.(release|version|platform)\\(|uname"),
-          sign(
+          createPatternEntry(
+              BuildDifferenceCause.TIMEZONE, "localtime|strftime|\\.now\\(|fromtimestamp"),
+          createPatternEntry(
+              BuildDifferenceCause.PATH, "getcwd|\\.cwd\\(|abspath|realpath|\\.resolve\\("),
+          createPatternEntry(BuildDifferenceCause.HOME, "expanduser|\\.home\\("),
+          createPatternEntry(BuildDifferenceCause.USER, "getuser|getlogin|getpwuid"),
+          createPatternEntry(BuildDifferenceCause.HOSTNAME, "gethostname|getfqdn|\\.node\\(|uname"),
+          createPatternEntry(BuildDifferenceCause.UMASK, "umask|chmod"),
+          createPatternEntry(BuildDifferenceCause.LOCALE, "locale|strcoll"),
+          createPatternEntry(
+              BuildDifferenceCause.HASH_SEED, "\\b(frozen)?set\\(|\\bhash\\(|= *\\{ *['\"][^:]*$"),
+          createPatternEntry(
+              BuildDifferenceCause.FILE_ORDER, "listdir|scandir|glob|iterdir|os\\.walk"),
+          createPatternEntry(BuildDifferenceCause.CPU_COUNT, "cpu_count"),
+          createPatternEntry(BuildDifferenceCause.JOBS, "Pool|Thread|imap_unordered|as_completed"),
+          createPatternEntry(BuildDifferenceCause.ENVIRONMENT, "environ|getenv"),
+          createPatternEntry(
+              BuildDifferenceCause.KERNEL, "platform\\.(release|version|platform)\\(|uname"),
+          createPatternEntry(
               BuildDifferenceCause.RANDOMNESS,
               "random|uuid|getpid|mkdtemp|mkstemp|secrets|\\bid\\("));
 
   private BuildScriptNondeterminismScanner() {}
 
-  private static Map.Entry<BuildDifferenceCause, Pattern> sign(
-      BuildDifferenceCause influence, String pattern) {
-    return Map.entry(influence, Pattern.compile(pattern));
+  private static Map.Entry<BuildDifferenceCause, Pattern> createPatternEntry(
+      BuildDifferenceCause cause, String regex) {
+    return Map.entry(cause, Pattern.compile(regex));
   }
 
   /// The lines that may be to blame, as `setup.py:12: ...`.
-  public static List<String> suspects(Path project, BuildDifferenceCause influence) {
-    List<String> found = new ArrayList<>();
-    Pattern sign = SIGNS.getOrDefault(influence, Pattern.compile("(?!)"));
-    try (DirectoryStream<Path> scripts = Files.newDirectoryStream(project, "*.py")) {
+  public static List<String> findSuspectLines(Path projectDirectory, BuildDifferenceCause cause) {
+    List<String> suspectLines = new ArrayList<>();
+    Pattern suspectPattern = SUSPECT_PATTERNS_BY_CAUSE.getOrDefault(cause, Pattern.compile("(?!)"));
+    try (DirectoryStream<Path> scripts = Files.newDirectoryStream(projectDirectory, "*.py")) {
       for (Path script : scripts) {
-        if (!Files.isRegularFile(script) || Files.size(script) > LARGEST) {
+        if (!Files.isRegularFile(script) || Files.size(script) > MAX_SCRIPT_BYTES) {
           continue;
         }
         List<String> lines = Files.readAllLines(script, StandardCharsets.ISO_8859_1);
         for (int i = 0; i < lines.size(); i++) {
           String line = lines.get(i).strip();
-          if (sign.matcher(line).find() && !line.matches("(#|import |from ).*")) {
-            found.add(project.relativize(script) + ":" + (i + 1) + ": " + line);
+          if (suspectPattern.matcher(line).find() && !line.matches("(#|import |from ).*")) {
+            suspectLines.add(projectDirectory.relativize(script) + ":" + (i + 1) + ": " + line);
           }
         }
       }
     } catch (IOException e) {
-      throw AsamanException.unreadable(project, e);
+      throw AsamanException.unreadable(projectDirectory, e);
     }
-    return found;
+    return suspectLines;
   }
 }

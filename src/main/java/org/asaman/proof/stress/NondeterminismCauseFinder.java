@@ -25,42 +25,45 @@ import org.asaman.proof.model.ArchiveDifference;
 /// out of every other comparison.
 final class NondeterminismCauseFinder {
   /// Times in ZIP archives count in steps of two seconds.
-  private static final Duration APART = Duration.ofMillis(2100);
+  private static final Duration DELAY_BETWEEN_BASELINE_BUILDS = Duration.ofMillis(2100);
 
-  private final BuildConditionVariationRunner rebuilds;
+  private final BuildConditionVariationRunner variationRunner;
   private final RebuiltWheelPairComparer comparer;
-  private final boolean stopped;
-  final RebuildResult plain;
-  private final Map<String, ArchiveDifference> noise;
+  private final boolean freezeClock;
+  final RebuildResult baseline;
+  private final Map<String, ArchiveDifference> baselineDifferences;
 
   /// Members in which what is never the same cannot be told from the rest, such as machine code.
-  private final Set<String> blurred;
+  private final Set<String> unstableMembers;
 
   /// Rebuilds with nothing varied; once more if that gives another wheel than the build did, as
   /// only then the time of files or chance can matter.
   ///
-  /// @param stopped whether the clock can stand still
+  /// @param freezeClock whether the clock can stand still
   NondeterminismCauseFinder(
-      BuildConditionVariationRunner rebuilds,
+      BuildConditionVariationRunner variationRunner,
       RebuiltWheelPairComparer comparer,
-      RebuildResult build,
-      boolean stopped)
+      RebuildResult originalBuild,
+      boolean freezeClock)
       throws InterruptedException {
-    this.rebuilds = rebuilds;
+    this.variationRunner = variationRunner;
     this.comparer = comparer;
-    this.stopped = stopped;
-    this.plain = rebuilds.of(List.of(), ReproducibilityCheckRound.FIRST, stopped, 1);
-    if (comparer.same(build, plain)) {
-      this.noise = Map.of();
+    this.freezeClock = freezeClock;
+    this.baseline =
+        variationRunner.rebuildWith(List.of(), ReproducibilityCheckRound.FIRST, freezeClock, 1);
+    if (comparer.areIdentical(originalBuild, baseline)) {
+      this.baselineDifferences = Map.of();
     } else {
-      Thread.sleep(APART);
-      this.noise =
-          comparer.differences(
-              plain, rebuilds.of(List.of(), ReproducibilityCheckRound.FIRST, stopped, 2));
+      Thread.sleep(DELAY_BETWEEN_BASELINE_BUILDS);
+      this.baselineDifferences =
+          comparer.findDifferences(
+              baseline,
+              variationRunner.rebuildWith(
+                  List.of(), ReproducibilityCheckRound.FIRST, freezeClock, 2));
     }
-    this.blurred =
-        noise.values().stream()
-            .filter(difference -> !isPrecise(difference))
+    this.unstableMembers =
+        baselineDifferences.values().stream()
+            .filter(difference -> !hasPreciseLocation(difference))
             .map(ArchiveDifference::member)
             .filter(member -> !member.isEmpty())
             .collect(Collectors.toSet());
@@ -68,79 +71,85 @@ final class NondeterminismCauseFinder {
 
   /// What differs although nothing is varied and the clock stands still: by chance, or by the time
   /// of files, which comes from the kernel, whose clock nothing can stop.
-  List<NondeterminismFinding> noise() {
-    return noise.values().stream()
-        .map(one ->
+  List<NondeterminismFinding> findBaselineNondeterminism() {
+    return baselineDifferences.values().stream()
+        .map(difference ->
             new NondeterminismFinding(
-                isTime(one) ? BuildDifferenceCause.TIME : BuildDifferenceCause.RANDOMNESS,
+                isTimestampDifference(difference)
+                    ? BuildDifferenceCause.TIME
+                    : BuildDifferenceCause.RANDOMNESS,
                 Set.of(),
-                List.of(one)))
+                List.of(difference)))
         .toList();
   }
 
-  private static boolean isTime(ArchiveDifference difference) {
+  private static boolean isTimestampDifference(ArchiveDifference difference) {
     return difference.place().equals("times")
         || Stream.of(difference.left(), difference.right())
-            .allMatch(NondeterminismCauseFinder::holdsThePresent);
+            .allMatch(NondeterminismCauseFinder::containsRecentTimestamp);
   }
 
   /// Whether a text holds a date or the seconds since 1970 of about now.
-  private static boolean holdsThePresent(String text) {
+  private static boolean containsRecentTimestamp(String text) {
     LocalDate today = LocalDate.now(Clock.systemUTC());
     return Stream.of(today.minusDays(1), today, today.plusDays(1))
         .anyMatch(day -> {
           // The first five of ten digits last for more than a day.
-          String seconds = ("" + day.toEpochDay() * 86_400).substring(0, 5);
+          String unixTimePrefix = ("" + day.toEpochDay() * 86_400).substring(0, 5);
           String pattern =
-              day + "|" + day.toString().replace("-", "") + "|(?<!\\d)" + seconds + "\\d{5}";
+              day + "|" + day.toString().replace("-", "") + "|(?<!\\d)" + unixTimePrefix + "\\d{5}";
           return Pattern.compile(pattern).matcher(text).find();
         });
   }
 
   /// The smallest sets of these variations that make a difference: a finding for each variation
   /// that takes part.
-  List<NondeterminismFinding> find(Set<BuildConditionVariation> variations)
+  List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
       throws InterruptedException {
-    List<NondeterminismFinding> found = new ArrayList<>();
-    Set<BuildConditionVariation> rest = new TreeSet<>(variations);
+    List<NondeterminismFinding> findings = new ArrayList<>();
+    Set<BuildConditionVariation> remainingVariations = new TreeSet<>(variations);
     for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
-      while (!rest.isEmpty() && !differences(rest, round).isEmpty()) {
-        for (Set<BuildConditionVariation> smallest : smallest(rest, round)) {
-          Map<String, ArchiveDifference> differences = differences(smallest, round);
-          smallest.forEach(one ->
-              found.add(
-                  new NondeterminismFinding(one.influence(), smallest, differences.values())));
-          rest.removeAll(smallest);
+      while (!remainingVariations.isEmpty()
+          && !rebuildAndCompare(remainingVariations, round).isEmpty()) {
+        for (Set<BuildConditionVariation> minimalSet :
+            findMinimalVariationSets(remainingVariations, round)) {
+          Map<String, ArchiveDifference> differences = rebuildAndCompare(minimalSet, round);
+          minimalSet.forEach(variation ->
+              findings.add(
+                  new NondeterminismFinding(
+                      variation.toDifferenceCause(), minimalSet, differences.values())));
+          remainingVariations.removeAll(minimalSet);
         }
       }
     }
-    return found;
+    return findings;
   }
 
-  private Map<String, ArchiveDifference> differences(
+  private Map<String, ArchiveDifference> rebuildAndCompare(
       Collection<BuildConditionVariation> variations, ReproducibilityCheckRound round)
       throws InterruptedException {
-    return beyondNoise(rebuilds.of(variations, round, stopped, 0));
+    return findNewDifferences(variationRunner.rebuildWith(variations, round, freezeClock, 0));
   }
 
   /// What any environment variable changes, where the wheel holds the environment of its build. It
   /// is only asked for if the number of jobs seems to matter, which variables tell.
-  Map<String, ArchiveDifference> environment(List<NondeterminismFinding> found)
+  Map<String, ArchiveDifference> findEnvironmentLeaks(List<NondeterminismFinding> findings)
       throws InterruptedException {
-    return found.stream().anyMatch(one -> one.variations().contains(BuildConditionVariation.JOBS))
-        ? beyondNoise(rebuilds.withAnyVariable(stopped))
+    return findings.stream()
+            .anyMatch(finding -> finding.variations().contains(BuildConditionVariation.JOBS))
+        ? findNewDifferences(variationRunner.rebuildWithDummyVariable(freezeClock))
         : Map.of();
   }
 
-  private Map<String, ArchiveDifference> beyondNoise(RebuildResult rebuilt) {
+  private Map<String, ArchiveDifference> findNewDifferences(RebuildResult rebuildResult) {
     Map<String, ArchiveDifference> differences =
-        new LinkedHashMap<>(comparer.differences(plain, rebuilt));
-    differences.keySet().removeAll(noise.keySet());
-    differences.values().removeIf(difference -> blurred.contains(difference.member()));
+        new LinkedHashMap<>(comparer.findDifferences(baseline, rebuildResult));
+    differences.keySet().removeAll(baselineDifferences.keySet());
+    differences.values().removeIf(difference -> unstableMembers.contains(difference.member()));
     return differences;
   }
 
-  private static boolean isPrecise(ArchiveDifference difference) {
+  private static boolean hasPreciseLocation(ArchiveDifference difference) {
     return switch (difference.kind()) {
       case METADATA, WHEEL, JSON, RECORD -> true;
       case TEXT -> difference.place().startsWith("line ");
@@ -149,30 +158,32 @@ final class NondeterminismCauseFinder {
   }
 
   /// Of variations that make a difference, at least one smallest set that does.
-  private List<Set<BuildConditionVariation>> smallest(
+  private List<Set<BuildConditionVariation>> findMinimalVariationSets(
       Collection<BuildConditionVariation> variations, ReproducibilityCheckRound round)
       throws InterruptedException {
-    List<BuildConditionVariation> all = List.copyOf(variations);
-    List<Set<BuildConditionVariation>> found = new ArrayList<>();
-    if (all.size() > 1) {
-      int middle = all.size() / 2;
-      for (var half : List.of(all.subList(0, middle), all.subList(middle, all.size()))) {
-        if (!differences(half, round).isEmpty()) {
-          found.addAll(smallest(half, round));
+    List<BuildConditionVariation> candidates = List.copyOf(variations);
+    List<Set<BuildConditionVariation>> minimalSets = new ArrayList<>();
+    if (candidates.size() > 1) {
+      int middle = candidates.size() / 2;
+      for (var half :
+          List.of(candidates.subList(0, middle), candidates.subList(middle, candidates.size()))) {
+        if (!rebuildAndCompare(half, round).isEmpty()) {
+          minimalSets.addAll(findMinimalVariationSets(half, round));
         }
       }
     }
-    if (found.isEmpty()) {
+    if (minimalSets.isEmpty()) {
       // They do only together: drops every one that is not needed for it.
-      Set<BuildConditionVariation> needed = new TreeSet<>(all);
-      for (BuildConditionVariation one : all) {
-        needed.remove(one);
-        if (needed.isEmpty() || differences(needed, round).isEmpty()) {
-          needed.add(one);
+      Set<BuildConditionVariation> requiredVariations = new TreeSet<>(candidates);
+      for (BuildConditionVariation variation : candidates) {
+        requiredVariations.remove(variation);
+        if (requiredVariations.isEmpty()
+            || rebuildAndCompare(requiredVariations, round).isEmpty()) {
+          requiredVariations.add(variation);
         }
       }
-      found.add(needed);
+      minimalSets.add(requiredVariations);
     }
-    return found;
+    return minimalSets;
   }
 }

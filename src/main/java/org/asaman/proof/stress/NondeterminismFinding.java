@@ -15,62 +15,64 @@ import org.asaman.proof.model.ArchiveDifference;
 /// Something that a wheel depends on, and what it does to the wheel.
 ///
 /// @param variations the smallest set of variations that brings the differences about
-/// @param inputs those of the build that are not the record's
+/// @param inputDifferences those of the build that are not the record's
 /// @param differences where the wheels differ, each place once
 public record NondeterminismFinding(
-    BuildDifferenceCause influence,
+    BuildDifferenceCause cause,
     Set<BuildConditionVariation> variations,
-    List<BuildInputDifference> inputs,
+    List<BuildInputDifference> inputDifferences,
     List<ArchiveDifference> differences) {
 
   NondeterminismFinding(
-      BuildDifferenceCause influence,
+      BuildDifferenceCause cause,
       Set<BuildConditionVariation> variations,
       Collection<ArchiveDifference> differences) {
-    this(influence, variations, List.of(), List.copyOf(differences));
+    this(cause, variations, List.of(), List.copyOf(differences));
   }
 
   /// The members that differ, each once.
-  public List<String> members() {
+  public List<String> affectedMembers() {
     return differences.stream()
-        .flatMap(d ->
-            d.member().isEmpty()
-                ? d.lines().stream().map(line -> line.replaceFirst(": .+ became .+", ""))
-                : Stream.of(d.member()))
+        .flatMap(difference ->
+            difference.member().isEmpty()
+                ? difference.lines().stream().map(line -> line.replaceFirst(": .+ became .+", ""))
+                : Stream.of(difference.member()))
         .distinct()
         .toList();
   }
 
   /// One finding for each influence, in the order of [BuildDifferenceCause]; what makes no
   /// difference is left out.
-  static List<NondeterminismFinding> merged(List<NondeterminismFinding> findings) {
-    Map<BuildDifferenceCause, NondeterminismFinding> merged =
+  static List<NondeterminismFinding> mergeByCause(List<NondeterminismFinding> findings) {
+    Map<BuildDifferenceCause, NondeterminismFinding> findingsByCause =
         new EnumMap<>(BuildDifferenceCause.class);
     for (NondeterminismFinding finding : findings) {
       if (!finding.differences.isEmpty()) {
-        merged.merge(finding.influence, finding, NondeterminismFinding::and);
+        findingsByCause.merge(finding.cause, finding, NondeterminismFinding::mergeWith);
       }
     }
-    return List.copyOf(merged.values());
+    return List.copyOf(findingsByCause.values());
   }
 
-  NondeterminismFinding without(Set<String> places) {
+  NondeterminismFinding withoutDifferences(Set<String> differenceKeys) {
     return new NondeterminismFinding(
-        influence,
+        cause,
         variations,
-        differences.stream().filter(difference -> !places.contains(difference.key())).toList());
+        differences.stream()
+            .filter(difference -> !differenceKeys.contains(difference.locationKey()))
+            .toList());
   }
 
-  private NondeterminismFinding and(NondeterminismFinding other) {
+  private NondeterminismFinding mergeWith(NondeterminismFinding other) {
     Set<BuildConditionVariation> allVariations = new TreeSet<>(variations);
     allVariations.addAll(other.variations);
-    Map<String, ArchiveDifference> places = new LinkedHashMap<>();
+    Map<String, ArchiveDifference> differencesByKey = new LinkedHashMap<>();
     Stream.concat(differences.stream(), other.differences.stream())
-        .forEach(difference -> places.putIfAbsent(difference.key(), difference));
+        .forEach(difference -> differencesByKey.putIfAbsent(difference.locationKey(), difference));
     return new NondeterminismFinding(
-        influence,
+        cause,
         allVariations,
-        Stream.concat(inputs.stream(), other.inputs.stream()).toList(),
-        List.copyOf(places.values()));
+        Stream.concat(inputDifferences.stream(), other.inputDifferences.stream()).toList(),
+        List.copyOf(differencesByKey.values()));
   }
 }

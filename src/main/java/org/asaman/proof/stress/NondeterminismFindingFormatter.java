@@ -10,32 +10,37 @@ public final class NondeterminismFindingFormatter {
   private NondeterminismFindingFormatter() {}
 
   /// The inputs that are others, or the first place that differs, and what stands there.
-  public static String detail(NondeterminismFinding finding) {
-    ArchiveDifference first = finding.differences().getFirst();
-    String place = first.member().isEmpty() ? first.place() : first.member() + ", " + first.place();
-    return finding.inputs().isEmpty()
-        ? became(place, first.left(), first.right())
-        : finding.inputs().stream()
-            .map(input -> became(input.what(), input.left(), input.right()))
+  public static String formatDetail(NondeterminismFinding finding) {
+    ArchiveDifference firstDifference = finding.differences().getFirst();
+    String location =
+        firstDifference.member().isEmpty()
+            ? firstDifference.place()
+            : firstDifference.member() + ", " + firstDifference.place();
+    return finding.inputDifferences().isEmpty()
+        ? formatValuePair(location, firstDifference.left(), firstDifference.right())
+        : finding.inputDifferences().stream()
+            .map(input -> formatValuePair(input.what(), input.left(), input.right()))
             .collect(Collectors.joining("; "));
   }
 
-  private static String became(String what, String left, String right) {
-    String before = left.isEmpty() ? "nothing" : left;
-    String after = right.isEmpty() ? "nothing" : right;
-    return what + ": " + before + " in one build, " + after + " in the other";
+  private static String formatValuePair(String label, String left, String right) {
+    String leftText = left.isEmpty() ? "nothing" : left;
+    String rightText = right.isEmpty() ? "nothing" : right;
+    return label + ": " + leftText + " in one build, " + rightText + " in the other";
   }
 
   /// What a maintainer can do about it, in one line.
-  public static Hint hint(NondeterminismFinding finding) {
-    boolean machineCode = finding.differences().stream().anyMatch(d -> d.kind() == Kind.ELF);
-    boolean modes = finding.differences().stream().anyMatch(d -> d.place().equals("modes"));
-    return switch (finding.influence()) {
+  public static Hint formatHint(NondeterminismFinding finding) {
+    boolean affectsMachineCode =
+        finding.differences().stream().anyMatch(difference -> difference.kind() == Kind.ELF);
+    boolean affectsFileModes =
+        finding.differences().stream().anyMatch(difference -> difference.place().equals("modes"));
+    return switch (finding.cause()) {
       case TIME ->
           Hint.of(
               "take the time from SOURCE_DATE_EPOCH instead of the clock or of files, or leave it out");
       case PATH ->
-          machineCode
+          affectsMachineCode
               ? Hint.of(
                   "compile with extra_compile_args=[f\"-ffile-prefix-map={os.getcwd()}=.\"], so that no"
                       + " folder of the build gets into machine code")
@@ -44,7 +49,7 @@ public final class NondeterminismFindingFormatter {
       case USER -> Hint.of("keep the user name out of the wheel");
       case HOSTNAME -> Hint.of("keep the host name out of the wheel");
       case UMASK ->
-          modes
+          affectsFileModes
               ? Hint.of(
                   "the build backend copies permissions from your disk: use asaman.backend, or build a"
                       + " fresh checkout under umask 022")
@@ -61,7 +66,7 @@ public final class NondeterminismFindingFormatter {
               "read only environment variables that you document, and keep them out of the wheel");
       case KERNEL -> Hint.of("use sysconfig.get_platform() instead of platform.release()");
       case RANDOMNESS ->
-          machineCode
+          affectsMachineCode
               ? Hint.of("compile in a folder with a fixed name, and use no random numbers")
               : Hint.of(
                   "keep random numbers, process IDs and names of temporary files out of the wheel");

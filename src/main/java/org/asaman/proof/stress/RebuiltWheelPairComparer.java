@@ -12,74 +12,85 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.ArchiveComparer;
 import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.stress.WheelReproducibilityResult.Rebuild;
+import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
 /// Holds the wheels of rebuilds against each other: as they would be handed out, or as the backend
 /// wrote them.
-record RebuiltWheelPairComparer(DiskCacheStore store, boolean raw) {
+record RebuiltWheelPairComparer(DiskCacheStore store, boolean comparesRawWheels) {
 
-  private Digest digest(RebuildResult.Wheel wheel) {
-    return raw ? wheel.rawDigest() : wheel.digest();
+  private Digest selectDigest(RebuildResult.Wheel wheel) {
+    return comparesRawWheels ? wheel.rawDigest() : wheel.digest();
   }
 
   /// What a report says of a rebuild.
-  Rebuild told(String variation, RebuildResult rebuilt) {
-    return new Rebuild(
-        variation, rebuilt instanceof RebuildResult.Wheel wheel ? digest(wheel).hash() : "");
+  RebuildSummary summarizeRebuild(String variationDescription, RebuildResult result) {
+    return new RebuildSummary(
+        variationDescription,
+        result instanceof RebuildResult.Wheel wheel ? selectDigest(wheel).hash() : "");
   }
 
-  boolean same(RebuildResult left, RebuildResult right) {
-    return left instanceof RebuildResult.Wheel a
-        && right instanceof RebuildResult.Wheel b
-        && a.fileName().equals(b.fileName())
-        && digest(a).equals(digest(b));
+  boolean areIdentical(RebuildResult left, RebuildResult right) {
+    return left instanceof RebuildResult.Wheel leftWheel
+        && right instanceof RebuildResult.Wheel rightWheel
+        && leftWheel.fileName().equals(rightWheel.fileName())
+        && selectDigest(leftWheel).equals(selectDigest(rightWheel));
   }
 
   /// Where two rebuilds differ, by the key of the place.
-  Map<String, ArchiveDifference> differences(RebuildResult left, RebuildResult right) {
-    if (same(left, right)
+  Map<String, ArchiveDifference> findDifferences(RebuildResult left, RebuildResult right) {
+    if (areIdentical(left, right)
         || (left instanceof RebuildResult.Failure && right instanceof RebuildResult.Failure)) {
       return Map.of();
     }
-    if (left instanceof RebuildResult.Wheel a && right instanceof RebuildResult.Wheel b) {
-      Map<String, ArchiveDifference> byKey = new LinkedHashMap<>();
-      if (!a.fileName().equals(b.fileName())) {
-        ArchiveDifference name = difference("file name", a.fileName(), b.fileName());
-        byKey.put(name.key(), name);
+    if (left instanceof RebuildResult.Wheel leftWheel
+        && right instanceof RebuildResult.Wheel rightWheel) {
+      Map<String, ArchiveDifference> differencesByKey = new LinkedHashMap<>();
+      if (!leftWheel.fileName().equals(rightWheel.fileName())) {
+        ArchiveDifference fileNameDifference =
+            createArchiveDifference("file name", leftWheel.fileName(), rightWheel.fileName());
+        differencesByKey.put(fileNameDifference.locationKey(), fileNameDifference);
       }
-      compare(a, b).forEach(difference -> byKey.putIfAbsent(difference.key(), difference));
-      return byKey;
+      compareArchives(leftWheel, rightWheel)
+          .forEach(
+              difference -> differencesByKey.putIfAbsent(difference.locationKey(), difference));
+      return differencesByKey;
     }
-    ArchiveDifference failed = difference("no wheel", word(left), word(right));
-    return Map.of(failed.key(), failed);
+    ArchiveDifference failureDifference =
+        createArchiveDifference("no wheel", describeResult(left), describeResult(right));
+    return Map.of(failureDifference.locationKey(), failureDifference);
   }
 
-  private static ArchiveDifference difference(String place, String left, String right) {
-    return new ArchiveDifference("", ArchiveDifference.Kind.ARCHIVE, place, left, right, List.of());
+  private static ArchiveDifference createArchiveDifference(
+      String location, String left, String right) {
+    return new ArchiveDifference(
+        "", ArchiveDifference.Kind.ARCHIVE, location, left, right, List.of());
   }
 
-  private static String word(RebuildResult rebuilt) {
-    return switch (rebuilt) {
+  private static String describeResult(RebuildResult result) {
+    return switch (result) {
       case RebuildResult.Wheel wheel -> wheel.fileName();
-      case RebuildResult.Failure nothing -> nothing.reason();
+      case RebuildResult.Failure failure -> failure.reason();
     };
   }
 
-  private List<ArchiveDifference> compare(RebuildResult.Wheel left, RebuildResult.Wheel right) {
-    Path folder = store.createTempFolder("compare");
+  private List<ArchiveDifference> compareArchives(
+      RebuildResult.Wheel left, RebuildResult.Wheel right) {
+    Path tempDirectory = store.createTempFolder("compare");
     try {
       return new ArchiveComparer()
-          .compare(named(folder.resolve("left"), left), named(folder.resolve("right"), right))
+          .compare(
+              copyToNewDirectory(tempDirectory.resolve("left"), left),
+              copyToNewDirectory(tempDirectory.resolve("right"), right))
           .differences();
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e);
+      throw AsamanException.badFile(tempDirectory, "cannot be written", e);
     } finally {
-      store.deleteTempFolder(folder);
+      store.deleteTempFolder(tempDirectory);
     }
   }
 
-  private Path named(Path folder, RebuildResult.Wheel wheel) throws IOException {
-    Path file = Files.createDirectory(folder).resolve(wheel.fileName());
-    return Files.copy(store.verifiedPath(digest(wheel)), file);
+  private Path copyToNewDirectory(Path directory, RebuildResult.Wheel wheel) throws IOException {
+    Path file = Files.createDirectory(directory).resolve(wheel.fileName());
+    return Files.copy(store.verifiedPath(selectDigest(wheel)), file);
   }
 }

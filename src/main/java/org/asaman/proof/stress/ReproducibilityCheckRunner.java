@@ -11,24 +11,34 @@ import org.asaman.engine.service.request.BuildRequest;
 
 /// Builds, and builds again.
 ///
-/// @param naked whether what a build fixes is lifted too
+/// @param checksWithoutAsaman whether what a build fixes is lifted too
 /// @param cachePolicy whether the results of earlier rebuilds are reused
 public record ReproducibilityCheckRunner(
-    Set<BuildConditionVariation> vary, boolean naked, CachePolicy cachePolicy) {
+    Set<BuildConditionVariation> variations, boolean checksWithoutAsaman, CachePolicy cachePolicy) {
 
-  /// Gives a verdict for each wheel. With `place`, the wheels go into the output folder too.
+  /// Gives a verdict for each wheel. With `copyToOutputDirectory`, the wheels go into the output
+  /// folder too.
   public List<WheelReproducibilityResult> run(
-      WheelBuildService service, BuildRequest request, boolean place, ProgressListener listener)
+      WheelBuildService buildService,
+      BuildRequest request,
+      boolean copyToOutputDirectory,
+      ProgressListener listener)
       throws InterruptedException {
-    boolean sandbox = request.sandbox() != SandboxKind.NONE;
-    return service
+    boolean isSandboxed = request.sandbox() != SandboxKind.NONE;
+    return buildService
         .rebuild(
             request,
-            place,
+            copyToOutputDirectory,
             cachePolicy,
-            (rebuilds, servers) ->
+            (rebuilder, remoteBuilders) ->
                 new WheelReproducibilityVerifier(
-                    rebuilds, vary, naked, sandbox, Map.of(), servers, listener),
+                    rebuilder,
+                    variations,
+                    checksWithoutAsaman,
+                    isSandboxed,
+                    Map.of(),
+                    remoteBuilders,
+                    listener),
             listener)
         .stream()
         .flatMap(List::stream)

@@ -15,31 +15,31 @@ import org.asaman.formats.problem.Problem;
 ///
 /// @param rebuilds those that decide the verdict
 /// @param causes what the wheel depends on and must not; empty if it is reproducible
-/// @param naked what it would depend on without the protection that builds have here, if that was
-///   asked
-/// @param record what the wheel was built from
+/// @param causesWithoutAsaman what it would depend on without the protection that builds have here,
+///   if that was asked
+/// @param buildRecord what the wheel was built from
 /// @param notes what could not be varied, and why, and what is odd about the wheel: sentences
 public record WheelReproducibilityResult(
     String name,
     String version,
     String filename,
     String sha256,
-    List<Rebuild> rebuilds,
+    List<RebuildSummary> rebuilds,
     List<NondeterminismFinding> causes,
-    Optional<List<NondeterminismFinding>> naked,
+    Optional<List<NondeterminismFinding>> causesWithoutAsaman,
     List<String> notes,
-    Optional<BuildRecord> record,
+    Optional<BuildRecord> buildRecord,
     Optional<Problem> problem,
-    Duration time) {
+    Duration duration) {
   /// The verdict on a package whose build failed. A bug of asaman is thrown instead.
-  public static WheelReproducibilityResult of(PackageBuildOutcome.Failed failure) {
+  public static WheelReproducibilityResult fromBuildFailure(PackageBuildOutcome.Failed failure) {
     if (failure.problem() instanceof Problem.Bug bug) {
       throw bug.cause();
     }
-    String[] subject = failure.subject().split(" ", 2);
+    String[] nameAndVersion = failure.subject().split(" ", 2);
     return new WheelReproducibilityResult(
-        subject[0],
-        subject.length < 2 ? "" : subject[1],
+        nameAndVersion[0],
+        nameAndVersion.length < 2 ? "" : nameAndVersion[1],
         "",
         "",
         List.of(),
@@ -55,9 +55,9 @@ public record WheelReproducibilityResult(
   ///
   /// @param variation what was varied, such as `clock=+400d, jobs=1`, or `nothing`
   /// @param sha256 of the wheel, 64 hexadecimal digits; empty if there was none
-  public record Rebuild(String variation, String sha256) {}
+  public record RebuildSummary(String variation, String sha256) {}
 
-  public enum Result {
+  public enum Verdict {
     REPRODUCIBLE,
     DIFFERENT,
     UNBUILDABLE;
@@ -68,17 +68,17 @@ public record WheelReproducibilityResult(
     }
   }
 
-  public Result result() {
+  public Verdict verdict() {
     return problem.isPresent()
-        ? Result.UNBUILDABLE
-        : causes.isEmpty() ? Result.REPRODUCIBLE : Result.DIFFERENT;
+        ? Verdict.UNBUILDABLE
+        : causes.isEmpty() ? Verdict.REPRODUCIBLE : Verdict.DIFFERENT;
   }
 
   public boolean isReproducible() {
-    return result() == Result.REPRODUCIBLE;
+    return verdict() == Verdict.REPRODUCIBLE;
   }
 
-  public String subject() {
+  public String displayName() {
     return name + " " + version;
   }
 
@@ -87,13 +87,13 @@ public record WheelReproducibilityResult(
   }
 
   /// Whether a given wheel differs from rebuilds that all agree.
-  public boolean differsFromEqualRebuilds() {
+  public boolean differsFromConsistentRebuilds() {
     return rebuilds.size() > 1
-        && record
-            .map(built -> built.wheel().sha256())
-            .filter(hash ->
-                !hash.equals(sha256)
-                    && rebuilds.stream().allMatch(one -> one.sha256().equals(hash)))
+        && buildRecord
+            .map(rebuildRecord -> rebuildRecord.wheel().sha256())
+            .filter(rebuiltHash ->
+                !rebuiltHash.equals(sha256)
+                    && rebuilds.stream().allMatch(rebuild -> rebuild.sha256().equals(rebuiltHash)))
             .isPresent();
   }
 }

@@ -22,321 +22,366 @@ import org.asaman.proof.compare.BuildDifferenceCause;
 import org.asaman.proof.compare.BuildInputDifference;
 import org.asaman.proof.compare.BuildRecordInputComparer;
 import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.stress.WheelReproducibilityResult.Rebuild;
+import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
 /// Proves that wheels are reproducible, or says why they are not: rebuilds each twice with all
 /// varied that must make no difference, and where it does, finds out what.
 ///
-/// @param naked whether what a build fixes is lifted too
-/// @param sandbox whether builds run in a box, which can have another clock than the machine
-/// @param given the wheels that what is built must be equal to, by release. One equal rebuild is
-///   enough for these
-/// @param clusters where wheels are built again, instead of here with all varied
+/// @param checksWithoutAsaman whether what a build fixes is lifted too
+/// @param isSandboxed whether builds run in a box, which can have another clock than the machine
+/// @param expectedWheels the wheels that what is built must be equal to, by release. One equal
+///   rebuild is enough for these
+/// @param remoteBuilders where wheels are built again, instead of here with all varied
 public record WheelReproducibilityVerifier(
-    VariedConditionsWheelRebuilder rebuilds,
-    Set<BuildConditionVariation> asked,
-    boolean naked,
-    boolean sandbox,
-    Map<Release, WheelWithBuildRecord> given,
-    List<RemoteBuildClient> clusters,
+    VariedConditionsWheelRebuilder rebuilder,
+    Set<BuildConditionVariation> requestedVariations,
+    boolean checksWithoutAsaman,
+    boolean isSandboxed,
+    Map<Release, WheelWithBuildRecord> expectedWheels,
+    List<RemoteBuildClient> remoteBuilders,
     ProgressListener listener)
     implements BuildCompletionCallback<List<WheelReproducibilityResult>> {
 
   @Override
-  public List<WheelReproducibilityResult> onFailure(PackageBuildOutcome.Failed why) {
-    return List.of(WheelReproducibilityResult.of(why));
+  public List<WheelReproducibilityResult> onFailure(PackageBuildOutcome.Failed failure) {
+    return List.of(WheelReproducibilityResult.fromBuildFailure(failure));
   }
 
   @Override
-  public List<WheelReproducibilityResult> onBuilt(BuiltWheel ready) throws InterruptedException {
-    List<WheelReproducibilityResult> verdicts =
-        new ArrayList<>(List.of(new Judgement(ready, ready.release()).verdict()));
-    Optional<BuiltWheel> sdist = rebuilds.findProjectSdist(ready).filter(_ -> clusters.isEmpty());
+  public List<WheelReproducibilityResult> onBuilt(BuiltWheel builtWheel)
+      throws InterruptedException {
+    List<WheelReproducibilityResult> results =
+        new ArrayList<>(List.of(new SingleWheelCheck(builtWheel, builtWheel.release()).run()));
+    Optional<BuiltWheel> sdist =
+        rebuilder.findProjectSdist(builtWheel).filter(_ -> remoteBuilders.isEmpty());
     if (sdist.isPresent()) {
-      verdicts.add(new Judgement(sdist.get(), ready.release()).verdict());
+      results.add(new SingleWheelCheck(sdist.get(), builtWheel.release()).run());
     }
     listener.onEvent(
         new ProgressEvent.Finished(
-            ready.subject(),
-            verdicts.stream().allMatch(WheelReproducibilityResult::isReproducible)
+            builtWheel.subject(),
+            results.stream().allMatch(WheelReproducibilityResult::isReproducible)
                 ? ProgressEvent.Outcome.REPRODUCIBLE
                 : ProgressEvent.Outcome.DIFFERENT,
-            verdicts.stream()
-                .filter(verdict -> !verdict.differsFromEqualRebuilds())
-                .flatMap(verdict -> verdict.causes().stream())
-                .map(f -> f.influence().toString())
+            results.stream()
+                .filter(result -> !result.differsFromConsistentRebuilds())
+                .flatMap(result -> result.causes().stream())
+                .map(finding -> finding.cause().toString())
                 .distinct()
                 .collect(Collectors.joining(", "))));
-    return verdicts;
+    return results;
   }
 
-  private static Set<BuildConditionVariation> without(
-      BuildConditionVariation one, Set<BuildConditionVariation> variations) {
-    Set<BuildConditionVariation> others = new TreeSet<>(variations);
-    others.remove(one);
-    return others;
+  private static Set<BuildConditionVariation> withoutVariation(
+      BuildConditionVariation excludedVariation, Set<BuildConditionVariation> variations) {
+    Set<BuildConditionVariation> remainingVariations = new TreeSet<>(variations);
+    remainingVariations.remove(excludedVariation);
+    return remainingVariations;
   }
 
   /// Puts differences down to the inputs that are others, or to something else if there are none.
-  private static List<NondeterminismFinding> explained(
-      List<BuildInputDifference> inputs,
-      BuildDifferenceCause otherwise,
+  private static List<NondeterminismFinding> attributeDifferences(
+      List<BuildInputDifference> inputDifferences,
+      BuildDifferenceCause fallbackCause,
       Map<String, ArchiveDifference> differences) {
-    List<ArchiveDifference> all = List.copyOf(differences.values());
-    return inputs.isEmpty()
-        ? List.of(new NondeterminismFinding(otherwise, Set.of(), all))
-        : inputs.stream()
-            .map(input -> new NondeterminismFinding(input.input(), Set.of(), List.of(input), all))
+    List<ArchiveDifference> wheelDifferences = List.copyOf(differences.values());
+    return inputDifferences.isEmpty()
+        ? List.of(new NondeterminismFinding(fallbackCause, Set.of(), wheelDifferences))
+        : inputDifferences.stream()
+            .map(input ->
+                new NondeterminismFinding(
+                    input.input(), Set.of(), List.of(input), wheelDifferences))
             .toList();
   }
 
   /// The work on one wheel.
-  private final class Judgement {
-    private final long began = System.nanoTime();
-    private final BuiltWheel ready;
+  private final class SingleWheelCheck {
+    private final long startNanos = System.nanoTime();
+    private final BuiltWheel builtWheel;
     private final Release release;
-    private final RebuildResult.Wheel base;
+    private final RebuildResult.Wheel originalBuild;
     private final RebuiltWheelPairComparer comparer =
-        new RebuiltWheelPairComparer(rebuilds.store(), false);
+        new RebuiltWheelPairComparer(rebuilder.store(), false);
 
     /// The rebuilds that decided the verdict.
-    private final List<Rebuild> made = new ArrayList<>();
+    private final List<RebuildSummary> completedRebuilds = new ArrayList<>();
 
     /// What could not be varied, and why.
     private final List<String> notes = new ArrayList<>();
 
     /// Whether the package may build with a clock that stands still.
-    private boolean clockStops;
+    private boolean canFreezeClock;
 
-    Judgement(BuiltWheel ready, Release release) {
+    SingleWheelCheck(BuiltWheel builtWheel, Release release) {
       this.release = release;
-      this.ready = ready;
-      this.base = new RebuildResult.Wheel(ready.fileName(), ready.digest(), ready.rawDigest());
+      this.builtWheel = builtWheel;
+      this.originalBuild =
+          new RebuildResult.Wheel(
+              builtWheel.fileName(), builtWheel.digest(), builtWheel.rawDigest());
     }
 
-    WheelReproducibilityResult verdict() throws InterruptedException {
-      WheelWithBuildRecord expected = given.get(ready.release());
-      if (expected == null) {
-        return clusters.isEmpty() ? varied() : elsewhere();
+    WheelReproducibilityResult run() throws InterruptedException {
+      WheelWithBuildRecord expectedWheel = expectedWheels.get(builtWheel.release());
+      if (expectedWheel == null) {
+        return remoteBuilders.isEmpty() ? checkWithVariations() : checkOnRemoteBuilders();
       }
-      String fileName = String.valueOf(expected.wheel().getFileName());
-      return expected.digest().equals(ready.digest()) && fileName.equals(ready.fileName())
-          ? confirmed()
-          : otherThan(expected, fileName);
+      String fileName = String.valueOf(expectedWheel.wheel().getFileName());
+      return expectedWheel.digest().equals(builtWheel.digest())
+              && fileName.equals(builtWheel.fileName())
+          ? confirmExpectedWheel()
+          : explainMismatch(expectedWheel, fileName);
     }
 
     /// One build proves a given wheel. But a result from the cache may be the very build that made
     /// the wheel, so that does not count.
-    private WheelReproducibilityResult confirmed() throws InterruptedException {
-      if (!ready.isBackendResultCached()) {
-        rebuilds.cacheAsUnchangedRebuild(ready);
+    private WheelReproducibilityResult confirmExpectedWheel() throws InterruptedException {
+      if (!builtWheel.isBackendResultCached()) {
+        rebuilder.cacheAsUnchangedRebuild(builtWheel);
       } else {
-        phase("rebuild");
-        if (!comparer.same(base, rebuilds.rebuildUnchanged(ready))) {
-          return varied();
+        reportPhase("rebuild");
+        if (!comparer.areIdentical(originalBuild, rebuilder.rebuildUnchanged(builtWheel))) {
+          return checkWithVariations();
         }
       }
-      made.add(new Rebuild("nothing", ready.digest().hash()));
-      notes.addAll(ready.warnings());
-      return verdict(base, List.of(), Optional.empty());
+      completedRebuilds.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
+      notes.addAll(builtWheel.warnings());
+      return createResult(originalBuild, List.of(), Optional.empty());
     }
 
-    private WheelReproducibilityResult verdict(
+    private WheelReproducibilityResult createResult(
         RebuildResult.Wheel wheel,
         List<NondeterminismFinding> causes,
-        Optional<List<NondeterminismFinding>> unprotected) {
+        Optional<List<NondeterminismFinding>> causesWithoutAsaman) {
       return new WheelReproducibilityResult(
           release.name().toString(),
           release.version().toString(),
           wheel.fileName(),
           wheel.digest().hash(),
-          made,
+          completedRebuilds,
           causes,
-          unprotected,
+          causesWithoutAsaman,
           notes,
-          ready.source().isFolder() ? Optional.empty() : Optional.of(rebuilds.createRecord(ready)),
+          builtWheel.source().isFolder()
+              ? Optional.empty()
+              : Optional.of(rebuilder.createRecord(builtWheel)),
           Optional.empty(),
-          Duration.ofNanos(System.nanoTime() - began));
+          Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     /// What is built of the record's inputs is not the wheel that was given.
-    private WheelReproducibilityResult otherThan(WheelWithBuildRecord wheel, String fileName)
-        throws InterruptedException {
-      RebuildResult.Wheel then =
+    private WheelReproducibilityResult explainMismatch(
+        WheelWithBuildRecord expectedWheel, String fileName) throws InterruptedException {
+      RebuildResult.Wheel expectedBuild =
           new RebuildResult.Wheel(
-              fileName, rebuilds.store().putFile(wheel.wheel()), ready.rawDigest());
-      made.add(new Rebuild("nothing", ready.digest().hash()));
-      made.add(comparer.told("nothing", rebuilds.rebuildUnchanged(ready)));
+              fileName, rebuilder.store().putFile(expectedWheel.wheel()), builtWheel.rawDigest());
+      completedRebuilds.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
+      completedRebuilds.add(
+          comparer.summarizeRebuild("nothing", rebuilder.rebuildUnchanged(builtWheel)));
       List<NondeterminismFinding> causes =
-          explained(
-              BuildRecordInputComparer.between(wheel.record(), rebuilds.createRecord(ready)),
+          attributeDifferences(
+              BuildRecordInputComparer.findDifferences(
+                  expectedWheel.record(), rebuilder.createRecord(builtWheel)),
               BuildDifferenceCause.RANDOMNESS,
-              comparer.differences(then, base));
-      return verdict(then, NondeterminismFinding.merged(causes), Optional.empty());
+              comparer.findDifferences(expectedBuild, originalBuild));
+      return createResult(
+          expectedBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
     /// Holds the wheel against what other machines build of the same inputs; of several the first
     /// one built it, if it was not remembered.
-    private WheelReproducibilityResult elsewhere() throws InterruptedException {
+    private WheelReproducibilityResult checkOnRemoteBuilders() throws InterruptedException {
       List<NondeterminismFinding> causes = new ArrayList<>();
-      boolean fromFirst = clusters.size() > 1 && !ready.isBackendResultCached();
-      for (RemoteBuildClient cluster :
-          fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
-        String on = "on " + cluster.name();
-        RebuildResult rebuilt = rebuilds.rebuildOn(cluster, ready, what -> phase(on + ": " + what));
-        made.add(comparer.told(on, rebuilt));
+      boolean wasBuiltOnFirstRemote =
+          remoteBuilders.size() > 1 && !builtWheel.isBackendResultCached();
+      for (RemoteBuildClient remoteBuilder :
+          wasBuiltOnFirstRemote
+              ? remoteBuilders.subList(1, remoteBuilders.size())
+              : remoteBuilders) {
+        String builderLabel = "on " + remoteBuilder.name();
+        RebuildResult rebuildResult =
+            rebuilder.rebuildOn(
+                remoteBuilder,
+                builtWheel,
+                phaseName -> reportPhase(builderLabel + ": " + phaseName));
+        completedRebuilds.add(comparer.summarizeRebuild(builderLabel, rebuildResult));
         causes.addAll(
-            explained(
-                BuildRecordInputComparer.between(
-                    rebuilds.createRecord(ready), rebuilds.createRecord(ready, cluster)),
+            attributeDifferences(
+                BuildRecordInputComparer.findDifferences(
+                    rebuilder.createRecord(builtWheel),
+                    rebuilder.createRecord(builtWheel, remoteBuilder)),
                 BuildDifferenceCause.MACHINE,
-                comparer.differences(base, rebuilt)));
+                comparer.findDifferences(originalBuild, rebuildResult)));
       }
-      notes.addAll(ready.warnings());
-      return verdict(base, NondeterminismFinding.merged(causes), Optional.empty());
+      notes.addAll(builtWheel.warnings());
+      return createResult(
+          originalBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
     /// Rebuilds here, with all varied that was asked for and can be.
-    private WheelReproducibilityResult varied() throws InterruptedException {
-      if (!sandbox) {
-        return varied(
+    private WheelReproducibilityResult checkWithVariations() throws InterruptedException {
+      if (!isSandboxed) {
+        return checkWithVariations(
             Set.of(BuildConditionVariation.JOBS),
             "only the number of jobs was changed: the rest needs a sandbox");
       }
-      Optional<String> noClock =
-          ready.usesRust()
+      Optional<String> fakeClockUnavailableReason =
+          builtWheel.usesRust()
               ? Optional.of("Rust's compiler does not run with libfaketime")
-              : rebuilds.fakeClockUnavailableReason();
+              : rebuilder.fakeClockUnavailableReason();
       try {
-        if (noClock.isEmpty()) {
-          return varied(BuildConditionVariation.DECIDING, "");
+        if (fakeClockUnavailableReason.isEmpty()) {
+          return checkWithVariations(BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY, "");
         }
       } catch (VariedConditionsWheelRebuilder.FakeClockTimeoutException _) {
-        made.clear();
+        completedRebuilds.clear();
         notes.clear();
-        noClock = Optional.of("its build hangs with libfaketime");
+        fakeClockUnavailableReason = Optional.of("its build hangs with libfaketime");
       }
-      return varied(
-          without(BuildConditionVariation.CLOCK, BuildConditionVariation.DECIDING),
-          "the clock was not changed: " + noClock.get());
+      return checkWithVariations(
+          withoutVariation(
+              BuildConditionVariation.CLOCK, BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY),
+          "the clock was not changed: " + fakeClockUnavailableReason.get());
     }
 
-    /// @param missing what is said of variations that are asked for and are not possible, if some
-    ///   are
-    private WheelReproducibilityResult varied(Set<BuildConditionVariation> possible, String missing)
+    /// @param skippedVariationsNote what is said of variations that are asked for and are not
+    ///   possible, if some are
+    private WheelReproducibilityResult checkWithVariations(
+        Set<BuildConditionVariation> supportedVariations, String skippedVariationsNote)
         throws InterruptedException {
-      clockStops = possible.contains(BuildConditionVariation.CLOCK);
-      if (!missing.isEmpty() && (!sandbox || asked.contains(BuildConditionVariation.CLOCK))) {
-        notes.add(missing);
+      canFreezeClock = supportedVariations.contains(BuildConditionVariation.CLOCK);
+      if (!skippedVariationsNote.isEmpty()
+          && (!isSandboxed || requestedVariations.contains(BuildConditionVariation.CLOCK))) {
+        notes.add(skippedVariationsNote);
       }
-      Set<BuildConditionVariation> variations = new TreeSet<>(possible);
-      variations.retainAll(asked);
-      List<NondeterminismFinding> causes = causes(variations);
-      Optional<List<NondeterminismFinding>> unprotected =
-          naked && !ready.source().isFolder()
-              ? Optional.of(causesWithoutProtection())
+      Set<BuildConditionVariation> variations = new TreeSet<>(supportedVariations);
+      variations.retainAll(requestedVariations);
+      List<NondeterminismFinding> causes = findCauses(variations);
+      Optional<List<NondeterminismFinding>> causesWithoutAsaman =
+          checksWithoutAsaman && !builtWheel.source().isFolder()
+              ? Optional.of(findCausesWithoutAsaman())
               : Optional.empty();
-      notes.addAll(ready.warnings());
-      return verdict(base, causes, unprotected);
+      notes.addAll(builtWheel.warnings());
+      return createResult(originalBuild, causes, causesWithoutAsaman);
     }
 
     /// What the wheel depends on among these variations; nothing if it is reproducible.
-    List<NondeterminismFinding> causes(Set<BuildConditionVariation> variations)
+    List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
         throws InterruptedException {
-      BuildConditionVariationRunner varied =
-          new BuildConditionVariationRunner(rebuilds, ready, false);
-      Optional<RebuildResult> other = Optional.empty();
-      int turn = 0;
+      BuildConditionVariationRunner variationRunner =
+          new BuildConditionVariationRunner(rebuilder, builtWheel, false);
+      Optional<RebuildResult> firstDifferingRebuild = Optional.empty();
+      int roundNumber = 0;
       for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
-        turn++;
-        phase("rebuild " + turn + "/" + ReproducibilityCheckRound.values().length);
-        RebuildResult rebuilt = varied.of(variations, round, false, turn);
-        made.add(comparer.told(BuildConditionVariation.describe(variations, round), rebuilt));
-        other =
-            other.or(() -> comparer.same(base, rebuilt) ? Optional.empty() : Optional.of(rebuilt));
+        roundNumber++;
+        reportPhase("rebuild " + roundNumber + "/" + ReproducibilityCheckRound.values().length);
+        RebuildResult rebuildResult =
+            variationRunner.rebuildWith(variations, round, false, roundNumber);
+        completedRebuilds.add(
+            comparer.summarizeRebuild(
+                BuildConditionVariation.describe(variations, round), rebuildResult));
+        firstDifferingRebuild =
+            firstDifferingRebuild.or(() ->
+                comparer.areIdentical(originalBuild, rebuildResult)
+                    ? Optional.empty()
+                    : Optional.of(rebuildResult));
       }
-      if (other.isEmpty()) {
+      if (firstDifferingRebuild.isEmpty()) {
         return List.of();
       }
-      phase("causes");
-      NondeterminismCauseFinder search =
-          new NondeterminismCauseFinder(varied, comparer, base, clockStops);
-      if (clockStops && search.plain instanceof RebuildResult.Failure) {
-        clockStops = false;
+      reportPhase("causes");
+      NondeterminismCauseFinder causeFinder =
+          new NondeterminismCauseFinder(variationRunner, comparer, originalBuild, canFreezeClock);
+      if (canFreezeClock && causeFinder.baseline instanceof RebuildResult.Failure) {
+        canFreezeClock = false;
         notes.add("the clock was not changed: the build fails with libfaketime");
-        return causes(without(BuildConditionVariation.CLOCK, variations));
+        return findCauses(withoutVariation(BuildConditionVariation.CLOCK, variations));
       }
-      List<NondeterminismFinding> found = search.find(variations);
-      if (!search.environment(found).isEmpty()) {
+      List<NondeterminismFinding> variationFindings = causeFinder.findCauses(variations);
+      if (!causeFinder.findEnvironmentLeaks(variationFindings).isEmpty()) {
         notes.add(
             "the number of jobs was not tested: the wheel contains environment variables of its build");
-        return causes(without(BuildConditionVariation.JOBS, variations));
+        return findCauses(withoutVariation(BuildConditionVariation.JOBS, variations));
       }
-      List<NondeterminismFinding> findings = new ArrayList<>(search.noise());
-      findings.addAll(found);
-      List<NondeterminismFinding> causes = NondeterminismFinding.merged(findings);
+      List<NondeterminismFinding> findings =
+          new ArrayList<>(causeFinder.findBaselineNondeterminism());
+      findings.addAll(variationFindings);
+      List<NondeterminismFinding> causes = NondeterminismFinding.mergeByCause(findings);
       if (causes.isEmpty()) {
         // No variation matters: what is left is a clock that was not varied, or rare chance.
-        boolean byTime = clockStops && !comparer.same(base, search.plain);
+        boolean isCausedByTime =
+            canFreezeClock && !comparer.areIdentical(originalBuild, causeFinder.baseline);
         causes =
             List.of(
                 new NondeterminismFinding(
-                    byTime ? BuildDifferenceCause.TIME : BuildDifferenceCause.RANDOMNESS,
+                    isCausedByTime ? BuildDifferenceCause.TIME : BuildDifferenceCause.RANDOMNESS,
                     Set.of(),
-                    comparer.differences(base, other.get()).values()));
+                    comparer.findDifferences(originalBuild, firstDifferingRebuild.get()).values()));
       }
       return causes;
     }
 
     /// What the package would depend on without the protection that builds have here: the backend's
     /// own bytes are held against each other, and temporary files have random names.
-    List<NondeterminismFinding> causesWithoutProtection() throws InterruptedException {
-      phase("without protection");
+    List<NondeterminismFinding> findCausesWithoutAsaman() throws InterruptedException {
+      reportPhase("without protection");
       Set<BuildConditionVariation> variations =
-          without(BuildConditionVariation.CALLER, asked); // whom no build sees
-      if (!clockStops) {
+          withoutVariation(
+              BuildConditionVariation.CALLER, requestedVariations); // whom no build sees
+      if (!canFreezeClock) {
         variations.remove(BuildConditionVariation.CLOCK);
       }
-      if (!rebuilds.supportsTerminal(ready)
+      if (!rebuilder.supportsTerminal(builtWheel)
           && variations.remove(BuildConditionVariation.TERMINAL)) {
         notes.add("a terminal was not tested: the Landlock sandbox has none");
       }
-      BuildConditionVariationRunner varied =
-          new BuildConditionVariationRunner(rebuilds, ready, true);
-      RebuiltWheelPairComparer raw = new RebuiltWheelPairComparer(rebuilds.store(), true);
-      boolean same = true;
+      BuildConditionVariationRunner variationRunner =
+          new BuildConditionVariationRunner(rebuilder, builtWheel, true);
+      RebuiltWheelPairComparer rawWheelComparer =
+          new RebuiltWheelPairComparer(rebuilder.store(), true);
+      boolean allRebuildsMatch = true;
       for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
-        same = same && raw.same(base, varied.of(variations, round, false, 0));
+        allRebuildsMatch =
+            allRebuildsMatch
+                && rawWheelComparer.areIdentical(
+                    originalBuild, variationRunner.rebuildWith(variations, round, false, 0));
       }
-      if (same) {
+      if (allRebuildsMatch) {
         return List.of();
       }
-      phase("causes, unprotected");
-      NondeterminismCauseFinder search =
-          new NondeterminismCauseFinder(varied, raw, base, clockStops);
-      List<NondeterminismFinding> findings = new ArrayList<>(search.noise());
-      if (findings.stream().anyMatch(one -> one.influence() == BuildDifferenceCause.RANDOMNESS)) {
+      reportPhase("causes, unprotected");
+      NondeterminismCauseFinder causeFinder =
+          new NondeterminismCauseFinder(
+              variationRunner, rawWheelComparer, originalBuild, canFreezeClock);
+      List<NondeterminismFinding> findings =
+          new ArrayList<>(causeFinder.findBaselineNondeterminism());
+      if (findings.stream()
+          .anyMatch(finding -> finding.cause() == BuildDifferenceCause.RANDOMNESS)) {
         // What is random hides what else there is. Temporary names can be fixed.
-        search =
+        causeFinder =
             new NondeterminismCauseFinder(
-                new BuildConditionVariationRunner(rebuilds, ready, false), raw, base, clockStops);
+                new BuildConditionVariationRunner(rebuilder, builtWheel, false),
+                rawWheelComparer,
+                originalBuild,
+                canFreezeClock);
       }
-      List<NondeterminismFinding> found = search.find(variations);
+      List<NondeterminismFinding> variationFindings = causeFinder.findCauses(variations);
       // Many variations set variables: what any variable changes is none of theirs.
-      Map<String, ArchiveDifference> environment = search.environment(found);
+      Map<String, ArchiveDifference> environmentLeaks =
+          causeFinder.findEnvironmentLeaks(variationFindings);
       findings.add(
           new NondeterminismFinding(
               BuildDifferenceCause.ENVIRONMENT,
               Set.of(BuildConditionVariation.ENVIRONMENT),
-              environment.values()));
-      found.forEach(one -> findings.add(one.without(environment.keySet())));
-      return NondeterminismFinding.merged(findings);
+              environmentLeaks.values()));
+      variationFindings.forEach(
+          finding -> findings.add(finding.withoutDifferences(environmentLeaks.keySet())));
+      return NondeterminismFinding.mergeByCause(findings);
     }
 
-    private void phase(String name) {
+    private void reportPhase(String name) {
       listener.onEvent(
           new ProgressEvent.Phase(
-              release.displayName(), ready.source().isFolder() ? "sdist: " + name : name));
+              release.displayName(), builtWheel.source().isFolder() ? "sdist: " + name : name));
     }
   }
 }

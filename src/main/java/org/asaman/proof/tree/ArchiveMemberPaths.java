@@ -10,54 +10,57 @@ import java.util.regex.Pattern;
 
 /// Paths inside archives. A folder ends with a slash, and the top folder is empty.
 public final class ArchiveMemberPaths {
-  private static final Pattern DOCUMENT =
+  private static final Pattern DOCUMENT_NAME_PATTERN =
       Pattern.compile(
           "(?i)(LICEN[CS]E|COPYING|NOTICE|AUTHORS|README|CHANGE(S|LOG)|NEWS|HISTORY)[\\w-]*(\\.(txt|md|rst))?");
 
-  private static final Pattern MODULE =
+  private static final Pattern MODULE_FILE_PATTERN =
       Pattern.compile("(?i)([^.]+)\\.(pyc?|pyw|([\\w-]+\\.)?(so|pyd))");
 
   private ArchiveMemberPaths() {}
 
-  public static String name(String path) {
+  public static String fileName(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  public static String folder(String path) {
+  public static String parentDirectory(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }
 
   /// The first folder of a path.
-  public static String top(String path) {
+  public static String topLevelDirectory(String path) {
     return path.substring(0, path.indexOf('/') + 1);
   }
 
   /// The folders around a file or folder, the nearest first. The last one is the top folder.
-  public static List<String> above(String path) {
-    List<String> folders = new ArrayList<>();
-    for (String inner = path; !inner.isEmpty(); inner = folders.getLast()) {
-      folders.add(inner.substring(0, inner.lastIndexOf('/', inner.length() - 2) + 1));
+  public static List<String> ancestorDirectories(String path) {
+    List<String> ancestors = new ArrayList<>();
+    for (String currentPath = path; !currentPath.isEmpty(); currentPath = ancestors.getLast()) {
+      ancestors.add(
+          currentPath.substring(0, currentPath.lastIndexOf('/', currentPath.length() - 2) + 1));
     }
-    return folders;
+    return ancestors;
   }
 
   /// The name under which Python imports the first part of a path.
-  public static String topName(String path) {
+  public static String topLevelName(String path) {
     return path.split("/", 2)[0].split("\\.", 2)[0];
   }
 
   /// The module that Python imports from a file, such as `a/b` for `a/b.py`, `a/b.abi3.so` and
   /// `a/b/__init__.py`.
-  public static Optional<String> module(String path) {
-    Matcher name = MODULE.matcher(name(path));
-    return name.matches()
-        ? Optional.of(join(folder(path), name.group(1).equals("__init__") ? "" : name.group(1)))
+  public static Optional<String> toModulePath(String path) {
+    Matcher matcher = MODULE_FILE_PATTERN.matcher(fileName(path));
+    return matcher.matches()
+        ? Optional.of(
+            join(
+                parentDirectory(path), matcher.group(1).equals("__init__") ? "" : matcher.group(1)))
         : Optional.empty();
   }
 
   /// Resolves `.` and `..`, and drops outer slashes. A path that leaves the tree keeps its `..`,
   /// and so names no file.
-  public static String normal(String path) {
+  public static String normalize(String path) {
     if (!path.startsWith(".")
         && !path.startsWith("/")
         && !path.endsWith("/")
@@ -76,17 +79,18 @@ public final class ArchiveMemberPaths {
     return String.join("/", parts);
   }
 
-  public static String join(String folder, String path) {
-    return normal(folder.isEmpty() || folder.endsWith("/") ? folder + path : folder + "/" + path);
+  public static String join(String directory, String path) {
+    return normalize(
+        directory.isEmpty() || directory.endsWith("/") ? directory + path : directory + "/" + path);
   }
 
-  public static String asFolder(String path) {
-    String normal = normal(path);
-    return normal.isEmpty() ? "" : normal + "/";
+  public static String toDirectoryPath(String path) {
+    String normalizedPath = normalize(path);
+    return normalizedPath.isEmpty() ? "" : normalizedPath + "/";
   }
 
   /// Whether a name is that of a licence, a readme or the like.
-  public static boolean isDocument(String name) {
-    return DOCUMENT.matcher(name).matches();
+  public static boolean isDocumentName(String fileName) {
+    return DOCUMENT_NAME_PATTERN.matcher(fileName).matches();
   }
 }

@@ -26,285 +26,310 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// Content that the release has too is taken from there, so git fetches only what differs.
 public final class CommitFileTree implements FileTree {
-  private static final int MOST_LINKS = 16;
-  private static final int MOST_FILES = 500_000;
-  private static final int MOST_TARGET_BYTES = 4096;
+  private static final int MAX_SYMLINK_HOPS = 16;
+  private static final int MAX_FILES = 500_000;
+  private static final int MAX_SYMLINK_TARGET_BYTES = 4096;
 
-  private final GitCommitTree tree;
-  private final String folder;
-  private final ReleaseFilesWithGitBlobIds release;
-  private final NavigableMap<String, Entry> files = new TreeMap<>();
-  private final Map<String, String> submodules = new TreeMap<>();
-  private final Set<String> outside = new HashSet<>();
-  private int visited;
+  private final GitCommitTree gitTree;
+  private final String projectDirectory;
+  private final ReleaseFilesWithGitBlobIds publishedArchive;
+  private final NavigableMap<String, Entry> entriesByPath = new TreeMap<>();
+  private final Map<String, String> unloadedSubmodules = new TreeMap<>();
+  private final Set<String> pathsAddedByRootMove = new HashSet<>();
+  private int visitedEntryCount;
 
   /// The folder of the repository at which the release starts.
-  private String top;
+  private String rootDirectory;
 
-  private CommitFileTree(GitCommitTree tree, ReleaseFilesWithGitBlobIds release, String folder) {
-    this.tree = tree;
-    this.folder = ArchiveMemberPaths.asFolder(folder);
-    this.top = this.folder;
-    this.release = release;
+  private CommitFileTree(
+      GitCommitTree gitTree, ReleaseFilesWithGitBlobIds publishedArchive, String projectDirectory) {
+    this.gitTree = gitTree;
+    this.projectDirectory = ArchiveMemberPaths.toDirectoryPath(projectDirectory);
+    this.rootDirectory = this.projectDirectory;
+    this.publishedArchive = publishedArchive;
   }
 
   /// Only these files of a folder.
-  public static CommitFileTree some(
-      GitCommitTree tree, String folder, List<String> names, ReleaseFilesWithGitBlobIds release) {
-    CommitFileTree some = new CommitFileTree(tree, release, folder);
-    names.forEach(name ->
-        some.resolve(some.folder + name)
+  public static CommitFileTree ofSelectedFiles(
+      GitCommitTree gitTree,
+      String projectDirectory,
+      List<String> fileNames,
+      ReleaseFilesWithGitBlobIds publishedArchive) {
+    CommitFileTree partialTree = new CommitFileTree(gitTree, publishedArchive, projectDirectory);
+    fileNames.forEach(name ->
+        partialTree
+            .resolveSymlinks(partialTree.projectDirectory + name)
             .filter(Entry::isBlob)
-            .ifPresent(file -> some.files.put(name, file)));
-    return some;
+            .ifPresent(file -> partialTree.entriesByPath.put(name, file)));
+    return partialTree;
   }
 
   /// Lists the folder, and the submodules that the release has files of.
   ///
-  /// @param folder of the project in the repository; empty for the top
-  public CommitFileTree(GitCommitTree tree, String folder, ReleaseFilesWithGitBlobIds release) {
-    this(tree, release, folder);
-    list(this.folder, "", true);
-    enter(path -> release.files().hasFolder(path + "/"));
+  /// @param projectDirectory of the project in the repository; empty for the top
+  public CommitFileTree(
+      GitCommitTree gitTree, String projectDirectory, ReleaseFilesWithGitBlobIds publishedArchive) {
+    this(gitTree, publishedArchive, projectDirectory);
+    addDirectory(this.projectDirectory, "", true);
+    loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
     // Backends pack the nearest licence or `.gitignore` of a folder above the project.
-    for (String outer : ArchiveMemberPaths.above(this.folder)) {
-      for (Entry entry : tree.list(ArchiveMemberPaths.normal(outer))) {
-        String name = ArchiveMemberPaths.name(entry.path());
-        if (ArchiveMemberPaths.isDocument(name) || name.equals(".gitignore")) {
-          resolve(entry.path())
+    for (String ancestorDirectory : ArchiveMemberPaths.ancestorDirectories(this.projectDirectory)) {
+      for (Entry entry : gitTree.list(ArchiveMemberPaths.normalize(ancestorDirectory))) {
+        String name = ArchiveMemberPaths.fileName(entry.path());
+        if (ArchiveMemberPaths.isDocumentName(name) || name.equals(".gitignore")) {
+          resolveSymlinks(entry.path())
               .filter(Entry::isBlob)
-              .ifPresent(file -> files.putIfAbsent(name, file));
+              .ifPresent(file -> entriesByPath.putIfAbsent(name, file));
         }
       }
     }
   }
 
   /// Adds a file or folder under another path. It may lie outside the project's folder.
-  public void include(String source, String path) {
-    resolve(folder + source)
-        .filter(_ -> !source.startsWith("/"))
+  public void includeAtPath(String sourcePath, String destinationPath) {
+    resolveSymlinks(projectDirectory + sourcePath)
+        .filter(_ -> !sourcePath.startsWith("/"))
         .ifPresent(entry -> {
           if (entry.isBlob()) {
-            files.put(ArchiveMemberPaths.normal(path), entry);
+            entriesByPath.put(ArchiveMemberPaths.normalize(destinationPath), entry);
           } else {
-            list(
-                ArchiveMemberPaths.asFolder(entry.path()), ArchiveMemberPaths.asFolder(path), true);
+            addDirectory(
+                ArchiveMemberPaths.toDirectoryPath(entry.path()),
+                ArchiveMemberPaths.toDirectoryPath(destinationPath),
+                true);
           }
         });
   }
 
   /// Starts the tree at a folder above the project's, and puts some of the project's files there
   /// too.
-  public void moveTo(String outer, Predicate<String> moved) {
-    Map<String, Entry> own = new TreeMap<>(files);
-    files.clear();
-    submodules.clear();
-    top = outer;
-    list(outer, "", true);
-    enter(path -> release.files().hasFolder(path + "/"));
+  public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
+    Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
+    entriesByPath.clear();
+    unloadedSubmodules.clear();
+    rootDirectory = newRoot;
+    addDirectory(newRoot, "", true);
+    loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
 
-    outside.addAll(files.keySet());
-    own.forEach((path, entry) -> {
-      if (moved.test(path) && !(ArchiveMemberPaths.isDocument(path) && isInRelease(path))) {
-        files.put(path, entry);
-        outside.remove(path);
+    pathsAddedByRootMove.addAll(entriesByPath.keySet());
+    projectEntries.forEach((path, entry) -> {
+      if (keepsOldPath.test(path)
+          && !(ArchiveMemberPaths.isDocumentName(path) && isPublishedUnchanged(path))) {
+        entriesByPath.put(path, entry);
+        pathsAddedByRootMove.remove(path);
       }
     });
   }
 
-  /// Whether only [#moveTo] brought a file to its path.
-  public boolean isOutside(String path) {
-    return outside.contains(path);
+  /// Whether only [#moveRootTo] brought a file to its path.
+  public boolean isAddedByRootMove(String path) {
+    return pathsAddedByRootMove.contains(path);
   }
 
-  /// Where the tree has a path of the project's settings. That differs only after [#moveTo].
-  public String packed(String path) {
-    return ArchiveMemberPaths.normal(path).startsWith("../")
-        ? fromTop(path)
-        : ArchiveMemberPaths.normal(path);
+  /// Where the tree has a path of the project's settings. That differs only after [#moveRootTo].
+  public String toSdistPath(String path) {
+    return ArchiveMemberPaths.normalize(path).startsWith("../")
+        ? toRootRelativePath(path)
+        : ArchiveMemberPaths.normalize(path);
   }
 
   /// The path from the top of the tree to a path of the project's folder.
-  public String fromTop(String path) {
-    return ArchiveMemberPaths.join(folder.substring(top.length()), path);
+  public String toRootRelativePath(String path) {
+    return ArchiveMemberPaths.join(projectDirectory.substring(rootDirectory.length()), path);
   }
 
   /// The path of a file in the repository.
-  public String place(String path) {
-    return has(path) ? Objects.requireNonNull(files.get(path)).path() : top + path;
+  public String toRepositoryPath(String path) {
+    return hasFile(path)
+        ? Objects.requireNonNull(entriesByPath.get(path)).path()
+        : rootDirectory + path;
   }
 
   /// Git's id of a file, which must exist.
-  public String id(String path) {
-    return Objects.requireNonNull(files.get(path), path).id();
+  public String blobId(String path) {
+    return Objects.requireNonNull(entriesByPath.get(path), path).id();
   }
 
   /// Whether the release has a file with the same path and content.
-  public boolean isInRelease(String path) {
-    return has(path) && id(path).equals(release.blobIds(tree.commit()).get(path));
+  public boolean isPublishedUnchanged(String path) {
+    return hasFile(path)
+        && blobId(path).equals(publishedArchive.blobIds(gitTree.commit()).get(path));
   }
 
   /// The text of a file at a path of the repository; empty if it is missing or too large.
-  public String textAt(String place) {
-    return tree.findEntry(place)
+  public String readRepositoryText(String repositoryPath) {
+    return gitTree
+        .findEntry(repositoryPath)
         .filter(entry -> entry.isBlob() && entry.mode() != Mode.LINK)
-        .flatMap(entry -> content(entry, MOST_TEXT))
+        .flatMap(entry -> readEntry(entry, MAX_CONTENT_BYTES))
         .map(bytes -> new String(bytes, UTF_8))
         .orElse("");
   }
 
   /// Adds the files of these submodules, which git must fetch first. Returns whether there were
   /// any.
-  public boolean enter(Predicate<String> wanted) {
-    List<String> chosen = submodules.keySet().stream().filter(wanted).toList();
-    for (String path : chosen) {
-      list(Objects.requireNonNull(submodules.remove(path)) + "/", path + "/", true);
+  public boolean loadSubmodules(Predicate<String> pathFilter) {
+    List<String> submodulePaths = unloadedSubmodules.keySet().stream().filter(pathFilter).toList();
+    for (String path : submodulePaths) {
+      addDirectory(Objects.requireNonNull(unloadedSubmodules.remove(path)) + "/", path + "/", true);
     }
-    if (!chosen.isEmpty()) {
-      enter(wanted);
+    if (!submodulePaths.isEmpty()) {
+      loadSubmodules(pathFilter);
     }
-    return !chosen.isEmpty();
+    return !submodulePaths.isEmpty();
   }
 
-  private void list(String place, String path, boolean followsFolders) {
-    List<Entry> links = new ArrayList<>();
-    tree.walk(
-        ArchiveMemberPaths.normal(place),
+  private void addDirectory(
+      String repositoryDirectory, String destinationDirectory, boolean followDirectorySymlinks) {
+    List<Entry> symlinks = new ArrayList<>();
+    gitTree.walk(
+        ArchiveMemberPaths.normalize(repositoryDirectory),
         entry -> {
-          if (++visited > MOST_FILES) {
+          if (++visitedEntryCount > MAX_FILES) {
             throw AsamanException.badArchive(
-                "the commit", path, "exceeds the limit of " + MOST_FILES + " files");
+                "the commit", destinationDirectory, "exceeds the limit of " + MAX_FILES + " files");
           }
-          String name = path + entry.path().substring(place.length());
+          String treePath =
+              destinationDirectory + entry.path().substring(repositoryDirectory.length());
           if (entry.mode() == Mode.LINK) {
-            links.add(entry);
+            symlinks.add(entry);
           } else if (entry.mode() == Mode.SUBMODULE) {
-            submodules.put(name, entry.path());
+            unloadedSubmodules.put(treePath, entry.path());
           } else {
-            files.put(name, entry);
+            entriesByPath.put(treePath, entry);
           }
         });
-    tree.prefetch(links);
-    for (Entry link : links) {
-      String name = path + link.path().substring(place.length());
-      resolve(link.path())
+    gitTree.prefetch(symlinks);
+    for (Entry symlink : symlinks) {
+      String treePath =
+          destinationDirectory + symlink.path().substring(repositoryDirectory.length());
+      resolveSymlinks(symlink.path())
           .ifPresent(target -> {
-            String targetFolder = ArchiveMemberPaths.asFolder(target.path());
+            String targetDirectory = ArchiveMemberPaths.toDirectoryPath(target.path());
             if (target.isBlob()) {
-              files.put(name, target);
-            } else if (followsFolders && !link.path().startsWith(targetFolder)) {
-              list(targetFolder, name + "/", path.isEmpty());
+              entriesByPath.put(treePath, target);
+            } else if (followDirectorySymlinks && !symlink.path().startsWith(targetDirectory)) {
+              addDirectory(targetDirectory, treePath + "/", destinationDirectory.isEmpty());
             }
           });
     }
   }
 
   /// Follows links as a file system does: `..` after a linked folder leads above its target.
-  private Optional<Entry> resolve(String path) {
-    Deque<String> rest = new ArrayDeque<>(List.of(path.split("/")));
-    String here = "";
-    int links = 0;
-    while (!rest.isEmpty()) {
-      String next = ArchiveMemberPaths.join(here, rest.pop());
-      Optional<Entry> entry = tree.findEntry(next);
+  private Optional<Entry> resolveSymlinks(String path) {
+    Deque<String> remainingSegments = new ArrayDeque<>(List.of(path.split("/")));
+    String currentPath = "";
+    int symlinkHops = 0;
+    while (!remainingSegments.isEmpty()) {
+      String nextPath = ArchiveMemberPaths.join(currentPath, remainingSegments.pop());
+      Optional<Entry> entry = gitTree.findEntry(nextPath);
       if (entry.isPresent() && entry.get().mode() != Mode.LINK) {
-        here = next;
+        currentPath = nextPath;
         continue;
       }
-      Optional<String> target = entry.flatMap(this::target);
-      if (target.isEmpty() || ++links > MOST_LINKS) {
+      Optional<String> target = entry.flatMap(this::readSymlinkTarget);
+      if (target.isEmpty() || ++symlinkHops > MAX_SYMLINK_HOPS) {
         return Optional.empty();
       }
-      List.of(target.get().split("/")).reversed().forEach(rest::push);
+      List.of(target.get().split("/")).reversed().forEach(remainingSegments::push);
     }
-    return tree.findEntry(here);
+    return gitTree.findEntry(currentPath);
   }
 
-  private Optional<String> target(Entry link) {
-    return tree.readBlob(link, MOST_TARGET_BYTES)
+  private Optional<String> readSymlinkTarget(Entry symlink) {
+    return gitTree
+        .readBlob(symlink, MAX_SYMLINK_TARGET_BYTES)
         .map(bytes -> new String(bytes, UTF_8))
         .filter(text -> !text.startsWith("/"));
   }
 
   /// The text of a link, if the commit has one at this path.
-  public Optional<String> link(String path) {
-    return tree.findEntry(top + path)
+  public Optional<String> findSymlinkTarget(String path) {
+    return gitTree
+        .findEntry(rootDirectory + path)
         .filter(entry -> entry.mode() == Mode.LINK)
-        .flatMap(this::target);
+        .flatMap(this::readSymlinkTarget);
   }
 
   public boolean isSubmodule(String path) {
-    return tree.findEntry(top + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
+    return gitTree
+        .findEntry(rootDirectory + path)
+        .filter(entry -> entry.mode() == Mode.SUBMODULE)
+        .isPresent();
   }
 
   /// The submodule that a path lies in, if git could not fetch it.
-  public Optional<GitCommitTree.Submodule> unavailable(String path) {
-    return tree.findSubmodule(top + path).filter(module -> module.unavailableReason().isPresent());
+  public Optional<GitCommitTree.Submodule> findUnavailableSubmodule(String path) {
+    return gitTree
+        .findSubmodule(rootDirectory + path)
+        .filter(submodule -> submodule.unavailableReason().isPresent());
   }
 
   /// The folders above this one that have a file of this name, the nearest first.
-  public List<CommitFileTree> outer(Collection<String> names) {
-    return ArchiveMemberPaths.above(folder).stream()
-        .filter(outer -> names.stream().anyMatch(name -> tree.findEntry(outer + name).isPresent()))
-        .map(outer -> new CommitFileTree(tree, outer, release))
+  public List<CommitFileTree> findAncestorTreesContaining(Collection<String> fileNames) {
+    return ArchiveMemberPaths.ancestorDirectories(projectDirectory).stream()
+        .filter(ancestorDirectory ->
+            fileNames.stream()
+                .anyMatch(name -> gitTree.findEntry(ancestorDirectory + name).isPresent()))
+        .map(ancestorDirectory -> new CommitFileTree(gitTree, ancestorDirectory, publishedArchive))
         .toList();
   }
 
   public GitCommitTree commit() {
-    return tree;
+    return gitTree;
   }
 
   /// Empty, or with its last slash.
-  public String folder() {
-    return folder;
+  public String projectDirectory() {
+    return projectDirectory;
   }
 
   @Override
   public NavigableSet<String> paths() {
-    return files.navigableKeySet();
+    return entriesByPath.navigableKeySet();
   }
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    String id = id(path);
-    return release
-        .withId(id)
-        .map(release.files()::fingerprint)
-        .or(() -> content(path).map(FileContentFingerprint::of))
+    String blobId = blobId(path);
+    return publishedArchive
+        .findPathByBlobId(blobId)
+        .map(publishedArchive.files()::fingerprint)
+        .or(() -> readBytes(path).map(FileContentFingerprint::of))
         .orElseGet(() ->
             new FileContentFingerprint(
-                id, id, MOST_TEXT + 1L, false)); // equals no file of the release
+                blobId, blobId, MAX_CONTENT_BYTES + 1L, false)); // equals no file of the release
   }
 
   @Override
-  public Optional<byte[]> content(String path, int most) {
-    return Optional.ofNullable(files.get(path))
-        .flatMap(entry -> content(entry, Math.min(most, MOST_TEXT)));
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    return Optional.ofNullable(entriesByPath.get(path))
+        .flatMap(entry -> readEntry(entry, Math.min(maxBytes, MAX_CONTENT_BYTES)));
   }
 
-  private Optional<byte[]> content(Entry entry, int most) {
-    return release
-        .withId(entry.id())
-        .map(same -> release.files().content(same, most))
-        .orElseGet(() -> tree.readBlob(entry, most));
+  private Optional<byte[]> readEntry(Entry entry, int maxBytes) {
+    return publishedArchive
+        .findPathByBlobId(entry.id())
+        .map(publishedPath -> publishedArchive.files().readBytes(publishedPath, maxBytes))
+        .orElseGet(() -> gitTree.readBlob(entry, maxBytes));
   }
 
   @Override
   public void prefetch(Collection<String> paths) {
-    tree.prefetch(
+    gitTree.prefetch(
         paths.stream()
-            .flatMap(path -> Stream.ofNullable(files.get(path)))
-            .filter(entry -> release.withId(entry.id()).isEmpty())
+            .flatMap(path -> Stream.ofNullable(entriesByPath.get(path)))
+            .filter(entry -> publishedArchive.findPathByBlobId(entry.id()).isEmpty())
             .toList());
   }
 
   @Override
   public boolean isExecutable(String path) {
-    return Objects.requireNonNull(files.get(path), path).mode() == Mode.EXECUTABLE;
+    return Objects.requireNonNull(entriesByPath.get(path), path).mode() == Mode.EXECUTABLE;
   }
 
   @Override
-  public boolean isLink(String path) {
-    return link(path).isPresent();
+  public boolean isSymlink(String path) {
+    return findSymlinkTarget(path).isPresent();
   }
 }

@@ -22,59 +22,60 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// The files below a folder on disk. It lists them once, and hashes each at most once.
 public final class DiskFileTree implements FileTree {
-  private static final int MOST_FILES = 2_000_000;
-  private static final ThreadLocal<FileContentFingerprint.Reader> READER =
-      ThreadLocal.withInitial(FileContentFingerprint.Reader::new);
+  private static final int MAX_FILES = 2_000_000;
+  private static final ThreadLocal<FileContentFingerprint.Hasher> FINGERPRINT_READER =
+      ThreadLocal.withInitial(FileContentFingerprint.Hasher::new);
 
-  private record Entry(Path file, boolean regular, boolean link) {}
+  private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
 
-  private final NavigableMap<String, Entry> entries = new TreeMap<>();
-  private final Map<String, FileContentFingerprint> fingerprints = new ConcurrentHashMap<>();
+  private final NavigableMap<String, FileEntry> entries = new TreeMap<>();
+  private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
 
   /// Lists links, pipes and devices too, but reads them as empty.
-  public static DiskFileTree untrusted(Path folder) {
-    return new DiskFileTree(folder, false, _ -> false);
+  public static DiskFileTree scanUntrusted(Path directory) {
+    return new DiskFileTree(directory, false, _ -> false);
   }
 
   /// Follows links to files, and leaves out the folders that cannot be read.
-  public static DiskFileTree trusted(Path folder, Predicate<Path> skippedFolder) {
-    return new DiskFileTree(folder, true, skippedFolder);
+  public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
+    return new DiskFileTree(directory, true, shouldSkipDirectory);
   }
 
-  private DiskFileTree(Path top, boolean trusted, Predicate<Path> skippedFolder) {
+  private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
     SimpleFileVisitor<Path> visitor =
         new SimpleFileVisitor<>() {
           @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            return !folder.equals(top) && skippedFolder.test(folder)
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return !directory.equals(root) && shouldSkipDirectory.test(directory)
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (entries.size() == MOST_FILES) {
+            if (entries.size() == MAX_FILES) {
               throw AsamanException.badFile(
-                  top,
-                  "has more than " + MOST_FILES + " files",
+                  root,
+                  "has more than " + MAX_FILES + " files",
                   Hint.of("move large data out of it"));
             }
-            boolean regular = attributes.isRegularFile() || (trusted && Files.isRegularFile(file));
+            boolean isRegularFile =
+                attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
             entries.put(
-                PortablePath.relativize(top, file),
-                new Entry(file, regular, !regular && attributes.isSymbolicLink()));
+                PortablePath.relativize(root, file),
+                new FileEntry(file, isRegularFile, !isRegularFile && attributes.isSymbolicLink()));
             return FileVisitResult.CONTINUE;
           }
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException cause) {
-            if (!trusted) {
+            if (!isTrusted) {
               throw AsamanException.unreadable(file, cause);
             }
             return FileVisitResult.CONTINUE;
           }
         };
-    Path _ = ExceptionTranslator.read(top, () -> Files.walkFileTree(top, visitor));
+    Path _ = ExceptionTranslator.read(root, () -> Files.walkFileTree(root, visitor));
   }
 
   @Override
@@ -83,50 +84,54 @@ public final class DiskFileTree implements FileTree {
   }
 
   /// The path must exist.
-  public Path file(String path) {
-    return entry(path).file();
+  public Path toDiskPath(String path) {
+    return requireEntry(path).file();
   }
 
-  public boolean isRegular(String path) {
-    return has(path) && entry(path).regular();
+  public boolean isRegularFile(String path) {
+    return hasFile(path) && requireEntry(path).isRegularFile();
   }
 
   /// Whether a regular file with this SHA-256 is at the path.
   public boolean hasHash(String path, String sha256) {
-    return isRegular(path) && fingerprint(path).sha256().equals(sha256);
+    return isRegularFile(path) && fingerprint(path).sha256().equals(sha256);
   }
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return fingerprints.computeIfAbsent(path, _ -> READER.get().read(this, path));
+    return fingerprintCache.computeIfAbsent(
+        path, _ -> FINGERPRINT_READER.get().computeFingerprint(this, path));
   }
 
   @Override
-  public Optional<byte[]> content(String path, int most) {
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
     return Optional.of(path)
-        .filter(this::isRegular)
-        .map(_ -> head(path, most + 1))
-        .filter(bytes -> bytes.length <= most);
+        .filter(this::isRegularFile)
+        .map(_ -> readFirstBytes(path, maxBytes + 1))
+        .filter(bytes -> bytes.length <= maxBytes);
   }
 
   @Override
   public InputStream open(String path) {
     return ExceptionTranslator.read(
-        file(path),
-        () -> isRegular(path) ? Files.newInputStream(file(path)) : InputStream.nullInputStream());
+        toDiskPath(path),
+        () ->
+            isRegularFile(path)
+                ? Files.newInputStream(toDiskPath(path))
+                : InputStream.nullInputStream());
   }
 
   @Override
   public boolean isExecutable(String path) {
-    return Files.isExecutable(file(path));
+    return Files.isExecutable(toDiskPath(path));
   }
 
   @Override
-  public boolean isLink(String path) {
-    return has(path) && entry(path).link();
+  public boolean isSymlink(String path) {
+    return hasFile(path) && requireEntry(path).isSymlink();
   }
 
-  private Entry entry(String path) {
+  private FileEntry requireEntry(String path) {
     return Objects.requireNonNull(entries.get(path), path);
   }
 }

@@ -12,13 +12,13 @@ public final class FileContentClassifier {
   private FileContentClassifier() {}
 
   /// One character for each byte, so that different bytes stay different.
-  public static String text(byte[] content) {
+  public static String decodeLatin1(byte[] content) {
     return new String(content, StandardCharsets.ISO_8859_1);
   }
 
   /// The same with LF for each CRLF.
-  public static String withLf(byte[] content) {
-    return text(content).replace("\r\n", "\n");
+  public static String decodeLatin1WithLf(byte[] content) {
+    return decodeLatin1(content).replace("\r\n", "\n");
   }
 
   public static boolean isElf(byte[] content) {
@@ -31,26 +31,28 @@ public final class FileContentClassifier {
   }
 
   public static boolean isPlainText(byte[] content) {
-    return !isProgram(content) && text(content).indexOf(0) < 0;
+    return !isProgram(content) && decodeLatin1(content).indexOf(0) < 0;
   }
 
   /// One JSON object or array, and nothing after it.
   public static boolean isJson(byte[] content) {
     try (JsonParser parser = JsonMapper.shared().createParser(content)) {
-      JsonToken first = parser.nextToken();
-      return first != null && first.isStructStart() && parser.skipChildren().nextToken() == null;
+      JsonToken firstToken = parser.nextToken();
+      return firstToken != null
+          && firstToken.isStructStart()
+          && parser.skipChildren().nextToken() == null;
     } catch (JacksonException _) {
       return false;
     }
   }
 
   /// Whether two texts are equal but for CRLF and LF. A lone CR counts: it ends a Python comment.
-  public static boolean sameLines(byte[] one, byte[] other) {
-    String lines = withLf(one);
-    return lines.indexOf(0) < 0 && lines.equals(withLf(other));
+  public static boolean equalsIgnoringLineEndings(byte[] first, byte[] second) {
+    String normalizedText = decodeLatin1WithLf(first);
+    return normalizedText.indexOf(0) < 0 && normalizedText.equals(decodeLatin1WithLf(second));
   }
 
-  private static boolean startsWith(byte[] content, String start) {
-    return text(Arrays.copyOf(content, start.length())).equals(start);
+  private static boolean startsWith(byte[] content, String prefix) {
+    return decodeLatin1(Arrays.copyOf(content, prefix.length())).equals(prefix);
   }
 }

@@ -16,11 +16,13 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Identifies the content of a file without holding it.
 ///
-/// @param lines the SHA-256 with each CRLF read as LF; for a binary file, that of its bytes
-/// @param text whether it has no NUL byte
-public record FileContentFingerprint(String sha256, String lines, long size, boolean text) {
+/// @param normalizedSha256 the SHA-256 with each CRLF read as LF; for a binary file, that of its
+///   bytes
+/// @param isText whether it has no NUL byte
+public record FileContentFingerprint(
+    String sha256, String normalizedSha256, long size, boolean isText) {
   public static FileContentFingerprint of(InputStream in) throws IOException {
-    return new Reader().read(in);
+    return new Hasher().computeFingerprint(in);
   }
 
   public static FileContentFingerprint of(byte[] content) {
@@ -28,68 +30,77 @@ public record FileContentFingerprint(String sha256, String lines, long size, boo
   }
 
   /// Whether both are equal, or are texts that differ only in CRLF and LF.
-  public boolean sameLines(FileContentFingerprint other) {
-    return lines.equals(other.lines);
+  public boolean equalsIgnoringLineEndings(FileContentFingerprint other) {
+    return normalizedSha256.equals(other.normalizedSha256);
   }
 
   /// Reads one file after another with the same buffers.
-  static final class Reader {
-    private static final long ONES = 0x0101010101010101L;
-    private static final long RETURNS = '\r' * ONES;
+  static final class Hasher {
+    private static final long ONE_IN_EACH_BYTE = 0x0101010101010101L;
+    private static final long CR_IN_EACH_BYTE = '\r' * ONE_IN_EACH_BYTE;
 
-    private final MessageDigest exact = Digest.newSha256();
+    private final MessageDigest rawDigest = Digest.newSha256();
     private final byte[] buffer = new byte[32 << 10];
-    private final long[] words = new long[buffer.length / Long.BYTES];
+    private final long[] bufferAsLongs = new long[buffer.length / Long.BYTES];
 
-    FileContentFingerprint read(FileTree files, String path) {
-      return ExceptionTranslator.read(path, () -> files.open(path), this::read);
+    FileContentFingerprint computeFingerprint(FileTree files, String path) {
+      return ExceptionTranslator.read(path, () -> files.open(path), this::computeFingerprint);
     }
 
-    FileContentFingerprint read(InputStream in) throws IOException {
-      exact.reset();
-      MessageDigest lines = null; // Most files have no CR, and are hashed once.
-      boolean binary = false;
-      boolean heldReturn = false;
+    FileContentFingerprint computeFingerprint(InputStream in) throws IOException {
+      rawDigest.reset();
+      MessageDigest normalizedDigest = null; // Most files have no CR, and are hashed once.
+      boolean isBinary = false;
+      boolean hasPendingCr = false;
       long size = 0;
-      for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; size += count) {
-        if (!binary && (lines != null || hasNulOrReturn(count))) {
-          String text = new String(buffer, 0, count, ISO_8859_1);
-          binary = text.indexOf(0) >= 0;
-          if (!binary) {
-            lines = lines == null ? copy(exact) : lines;
-            byte[] plain =
-                (heldReturn ? "\r" + text : text).replace("\r\n", "\n").getBytes(ISO_8859_1);
-            heldReturn = text.endsWith("\r");
-            lines.update(plain, 0, plain.length - (heldReturn ? 1 : 0));
+      for (int bytesRead;
+          (bytesRead = in.readNBytes(buffer, 0, buffer.length)) > 0;
+          size += bytesRead) {
+        if (!isBinary && (normalizedDigest != null || containsNulOrCr(bytesRead))) {
+          String text = new String(buffer, 0, bytesRead, ISO_8859_1);
+          isBinary = text.indexOf(0) >= 0;
+          if (!isBinary) {
+            normalizedDigest = normalizedDigest == null ? cloneDigest(rawDigest) : normalizedDigest;
+            byte[] normalizedBytes =
+                (hasPendingCr ? "\r" + text : text).replace("\r\n", "\n").getBytes(ISO_8859_1);
+            hasPendingCr = text.endsWith("\r");
+            normalizedDigest.update(
+                normalizedBytes, 0, normalizedBytes.length - (hasPendingCr ? 1 : 0));
           }
         }
-        exact.update(buffer, 0, count);
+        rawDigest.update(buffer, 0, bytesRead);
       }
-      String hash = HexFormat.of().formatHex(exact.digest());
-      if (binary || lines == null) {
-        return new FileContentFingerprint(hash, hash, size, !binary);
+      String hash = HexFormat.of().formatHex(rawDigest.digest());
+      if (isBinary || normalizedDigest == null) {
+        return new FileContentFingerprint(hash, hash, size, !isBinary);
       }
-      if (heldReturn) {
-        lines.update((byte) '\r');
+      if (hasPendingCr) {
+        normalizedDigest.update((byte) '\r');
       }
-      return new FileContentFingerprint(hash, HexFormat.of().formatHex(lines.digest()), size, true);
+      return new FileContentFingerprint(
+          hash, HexFormat.of().formatHex(normalizedDigest.digest()), size, true);
     }
 
     /// Looks at eight bytes at once. One at a time took longer than unpacking them.
-    private boolean hasNulOrReturn(int count) {
-      int length = Math.ceilDiv(count, Long.BYTES);
-      Arrays.fill(buffer, count, length * Long.BYTES, (byte) ' ');
-      ByteBuffer.wrap(buffer).order(ByteOrder.nativeOrder()).asLongBuffer().get(words, 0, length);
-      long zeros = 0;
-      for (int i = 0; i < length; i++) {
-        long word = words[i];
-        long other = word ^ RETURNS;
-        zeros |= ((word - ONES) & ~word) | ((other - ONES) & ~other);
+    private boolean containsNulOrCr(int bytesRead) {
+      int wordCount = Math.ceilDiv(bytesRead, Long.BYTES);
+      Arrays.fill(buffer, bytesRead, wordCount * Long.BYTES, (byte) ' ');
+      ByteBuffer.wrap(buffer)
+          .order(ByteOrder.nativeOrder())
+          .asLongBuffer()
+          .get(bufferAsLongs, 0, wordCount);
+      long zeroByteFlags = 0;
+      for (int i = 0; i < wordCount; i++) {
+        long word = bufferAsLongs[i];
+        long wordWithCrZeroed = word ^ CR_IN_EACH_BYTE;
+        zeroByteFlags |=
+            ((word - ONE_IN_EACH_BYTE) & ~word)
+                | ((wordWithCrZeroed - ONE_IN_EACH_BYTE) & ~wordWithCrZeroed);
       }
-      return (zeros & (ONES << 7)) != 0;
+      return (zeroByteFlags & (ONE_IN_EACH_BYTE << 7)) != 0;
     }
 
-    private static MessageDigest copy(MessageDigest digest) {
+    private static MessageDigest cloneDigest(MessageDigest digest) {
       try {
         return (MessageDigest) digest.clone();
       } catch (CloneNotSupportedException e) {

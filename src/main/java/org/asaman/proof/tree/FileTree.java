@@ -15,31 +15,31 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// folder is empty.
 public interface FileTree {
   /// The largest file that is read as a whole. Larger ones are only compared by hash.
-  int MOST_TEXT = 4 << 20;
+  int MAX_CONTENT_BYTES = 4 << 20;
 
-  int MOST_METADATA = 16 << 20;
+  int MAX_METADATA_BYTES = 16 << 20;
 
   NavigableSet<String> paths();
 
   /// The file must exist.
   FileContentFingerprint fingerprint(String path);
 
-  /// Empty if the file is missing or larger than `most` bytes. A source gives 4 MiB at most.
-  Optional<byte[]> content(String path, int most);
+  /// Empty if the file is missing or larger than `maxBytes` bytes. A source gives 4 MiB at most.
+  Optional<byte[]> readBytes(String path, int maxBytes);
 
-  /// A file of metadata, of at most [#MOST_METADATA] bytes. A missing one reads as empty.
-  default Optional<byte[]> metadata(String path) {
-    return has(path) ? content(path, MOST_METADATA) : Optional.of(new byte[0]);
+  /// A file of metadata, of at most [#MAX_METADATA_BYTES] bytes. A missing one reads as empty.
+  default Optional<byte[]> readMetadataFile(String path) {
+    return hasFile(path) ? readBytes(path, MAX_METADATA_BYTES) : Optional.of(new byte[0]);
   }
 
   /// Whether any installer makes the file executable. The file must exist.
   boolean isExecutable(String path);
 
   /// Whether the tree has a symbolic link at this path.
-  boolean isLink(String path);
+  boolean isSymlink(String path);
 
   /// The folders that have an entry, and no file below them. Git has none.
-  default SortedSet<String> emptyFolders() {
+  default SortedSet<String> emptyDirectories() {
     return Collections.emptySortedSet();
   }
 
@@ -48,35 +48,36 @@ public interface FileTree {
 
   /// The file must exist. Where a tree cannot stream, a file above 4 MiB looks empty.
   default InputStream open(String path) {
-    return new ByteArrayInputStream(content(path).orElse(new byte[0]));
+    return new ByteArrayInputStream(readBytes(path).orElse(new byte[0]));
   }
 
-  default Optional<byte[]> content(String path) {
-    return content(path, MOST_TEXT);
+  default Optional<byte[]> readBytes(String path) {
+    return readBytes(path, MAX_CONTENT_BYTES);
   }
 
-  default byte[] head(String path, int length) {
-    return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(length));
+  default byte[] readFirstBytes(String path, int maxBytes) {
+    return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(maxBytes));
   }
 
   /// UTF-8 with LF for each CRLF; empty if the file is missing or too large.
-  default String text(String path) {
-    return content(path).map(bytes -> new String(bytes, UTF_8).replace("\r\n", "\n")).orElse("");
+  default String readText(String path) {
+    return readBytes(path).map(bytes -> new String(bytes, UTF_8).replace("\r\n", "\n")).orElse("");
   }
 
-  default boolean has(String path) {
+  default boolean hasFile(String path) {
     return paths().contains(path);
   }
 
-  default boolean hasFolder(String folder) {
-    return !below(folder).isEmpty();
+  default boolean hasDirectory(String directory) {
+    return !pathsUnder(directory).isEmpty();
   }
 
   /// The paths below a folder.
-  default NavigableSet<String> below(String folder) {
+  default NavigableSet<String> pathsUnder(String directory) {
     // `0` is the character after the slash.
-    return folder.isEmpty()
+    return directory.isEmpty()
         ? paths()
-        : paths().subSet(folder, true, folder.substring(0, folder.length() - 1) + "0", false);
+        : paths()
+            .subSet(directory, true, directory.substring(0, directory.length() - 1) + "0", false);
   }
 }

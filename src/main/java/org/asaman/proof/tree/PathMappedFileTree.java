@@ -10,52 +10,54 @@ import java.util.TreeMap;
 
 /// Files of another tree under other paths, such as those at which they get installed.
 ///
-/// @param origins the path in `files` of each path
-public record PathMappedFileTree(FileTree files, NavigableMap<String, String> origins)
+/// @param originalPaths the path in `delegate` of each path
+public record PathMappedFileTree(FileTree delegate, NavigableMap<String, String> originalPaths)
     implements FileTree {
   /// The files of one folder, from its top.
-  public static PathMappedFileTree below(FileTree files, String folder) {
-    NavigableMap<String, String> origins = new TreeMap<>();
-    files.below(folder).forEach(path -> origins.put(path.substring(folder.length()), path));
-    return new PathMappedFileTree(files, origins);
+  public static PathMappedFileTree ofSubdirectory(FileTree delegate, String directory) {
+    NavigableMap<String, String> originalPaths = new TreeMap<>();
+    delegate
+        .pathsUnder(directory)
+        .forEach(path -> originalPaths.put(path.substring(directory.length()), path));
+    return new PathMappedFileTree(delegate, originalPaths);
   }
 
-  public String origin(String path) {
-    return Objects.requireNonNull(origins.get(path), path);
+  public String originalPath(String path) {
+    return Objects.requireNonNull(originalPaths.get(path), path);
   }
 
   @Override
   public NavigableSet<String> paths() {
-    return origins.navigableKeySet();
+    return originalPaths.navigableKeySet();
   }
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return files.fingerprint(origin(path));
+    return delegate.fingerprint(originalPath(path));
   }
 
   @Override
-  public Optional<byte[]> content(String path, int most) {
-    return has(path) ? files.content(origin(path), most) : Optional.empty();
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    return hasFile(path) ? delegate.readBytes(originalPath(path), maxBytes) : Optional.empty();
   }
 
   @Override
   public InputStream open(String path) {
-    return files.open(origin(path));
+    return delegate.open(originalPath(path));
   }
 
   @Override
   public void prefetch(Collection<String> paths) {
-    files.prefetch(paths.stream().filter(this::has).map(this::origin).toList());
+    delegate.prefetch(paths.stream().filter(this::hasFile).map(this::originalPath).toList());
   }
 
   @Override
   public boolean isExecutable(String path) {
-    return files.isExecutable(origin(path));
+    return delegate.isExecutable(originalPath(path));
   }
 
   @Override
-  public boolean isLink(String path) {
-    return has(path) && files.isLink(origin(path));
+  public boolean isSymlink(String path) {
+    return hasFile(path) && delegate.isSymlink(originalPath(path));
   }
 }

@@ -26,15 +26,15 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
   private final String fileName;
   private final FileTree files;
-  private final Runnable closer;
-  private final Map<Integer, Ids> byLength = new ConcurrentHashMap<>();
+  private final Runnable closeAction;
+  private final Map<Integer, BlobIdIndex> indexesByIdLength = new ConcurrentHashMap<>();
 
-  private record Ids(SortedMap<String, String> byPath, Map<String, String> paths) {}
+  private record BlobIdIndex(SortedMap<String, String> idsByPath, Map<String, String> pathsById) {}
 
-  private ReleaseFilesWithGitBlobIds(String fileName, FileTree files, Runnable closer) {
+  private ReleaseFilesWithGitBlobIds(String fileName, FileTree files, Runnable closeAction) {
     this.fileName = fileName;
     this.files = files;
-    this.closer = closer;
+    this.closeAction = closeAction;
   }
 
   /// Reads a wheel or a source distribution, depending on its name.
@@ -50,34 +50,38 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
     return new ReleaseFilesWithGitBlobIds(fileName, sdist, sdist::close);
   }
 
-  private Ids ids(String like) {
-    return byLength.computeIfAbsent(like.length(), _ -> hash(like));
+  private BlobIdIndex getOrBuildIndex(String sampleObjectId) {
+    return indexesByIdLength.computeIfAbsent(
+        sampleObjectId.length(), _ -> buildIndex(sampleObjectId));
   }
 
-  private Ids hash(String like) {
-    Map<FileContentFingerprint, String> known = new HashMap<>();
+  private BlobIdIndex buildIndex(String sampleObjectId) {
+    Map<FileContentFingerprint, String> idsByFingerprint = new HashMap<>();
     if (files instanceof SdistFileTree sdist) {
-      sdist.pass((path, in) ->
-          known.put(
+      sdist.forEachFile((path, in) ->
+          idsByFingerprint.put(
               files.fingerprint(path),
-              GitBlobId.compute(like, files.fingerprint(path).size(), in)));
+              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in)));
     } else {
       for (String path : files.paths()) {
         try (InputStream in = files.open(path)) {
-          known.put(
-              files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in));
+          idsByFingerprint.put(
+              files.fingerprint(path),
+              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in));
         } catch (IOException e) {
           throw AsamanException.unreadable(fileName, e);
         }
       }
     }
-    Ids ids = new Ids(new TreeMap<>(), new HashMap<>());
+    BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());
     files
         .paths()
         .forEach(path ->
-            ids.byPath().put(path, Objects.requireNonNull(known.get(files.fingerprint(path)))));
-    ids.byPath().forEach((path, id) -> ids.paths().putIfAbsent(id, path));
-    return ids;
+            index
+                .idsByPath()
+                .put(path, Objects.requireNonNull(idsByFingerprint.get(files.fingerprint(path)))));
+    index.idsByPath().forEach((path, blobId) -> index.pathsById().putIfAbsent(blobId, path));
+    return index;
   }
 
   public String fileName() {
@@ -95,44 +99,49 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
 
   /// Git's id of each file, by path.
   ///
-  /// @param like any id of the repository, which tells its hash
-  public SortedMap<String, String> blobIds(String like) {
-    return Collections.unmodifiableSortedMap(ids(like).byPath());
+  /// @param sampleObjectId any id of the repository, which tells its hash
+  public SortedMap<String, String> blobIds(String sampleObjectId) {
+    return Collections.unmodifiableSortedMap(getOrBuildIndex(sampleObjectId).idsByPath());
   }
 
   /// The id that git gives a text from a checkout with CRLF, which it stores with LF.
-  public Optional<String> idWithLf(String path, String like) {
-    FileContentFingerprint file = files.fingerprint(path);
-    if (file.lines().equals(file.sha256())) {
+  public Optional<String> computeBlobIdWithLf(String path, String sampleObjectId) {
+    FileContentFingerprint fingerprint = files.fingerprint(path);
+    if (fingerprint.normalizedSha256().equals(fingerprint.sha256())) {
       return Optional.empty();
     }
-    byte[] text =
-        FileContentClassifier.withLf(files.content(path).orElse(new byte[0])).getBytes(ISO_8859_1);
+    byte[] normalizedContent =
+        FileContentClassifier.decodeLatin1WithLf(files.readBytes(path).orElse(new byte[0]))
+            .getBytes(ISO_8859_1);
     return Optional.of(
-        Uncheck.get(() -> GitBlobId.compute(like, text.length, new ByteArrayInputStream(text))));
+        Uncheck.get(() ->
+            GitBlobId.compute(
+                sampleObjectId,
+                normalizedContent.length,
+                new ByteArrayInputStream(normalizedContent))));
   }
 
   /// The fields of PKG-INFO or METADATA.
-  public PackageMetadataHeaders metadata() {
-    return PackageMetadataHeaders.parse(metadataFile());
+  public PackageMetadataHeaders parseMetadata() {
+    return PackageMetadataHeaders.parse(readMetadataBytes());
   }
 
-  public byte[] metadataFile() {
-    String name = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
+  public byte[] readMetadataBytes() {
+    String metadataPathRegex = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
     return files.paths().stream()
-        .filter(Pattern.compile(name).asMatchPredicate())
+        .filter(Pattern.compile(metadataPathRegex).asMatchPredicate())
         .findFirst()
-        .flatMap(files::content)
+        .flatMap(files::readBytes)
         .orElse(new byte[0]);
   }
 
   /// A path with this content.
-  Optional<String> withId(String id) {
-    return Optional.ofNullable(ids(id).paths().get(id));
+  Optional<String> findPathByBlobId(String blobId) {
+    return Optional.ofNullable(getOrBuildIndex(blobId).pathsById().get(blobId));
   }
 
   @Override
   public void close() {
-    closer.run();
+    closeAction.run();
   }
 }

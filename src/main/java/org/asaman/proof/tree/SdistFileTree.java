@@ -35,23 +35,23 @@ import org.jspecify.annotations.Nullable;
 /// One pass hashes every file, and keeps those that a check is likely to read. The first request
 /// for any other file copies the content to a temporary file, so the archive must stay in place.
 public final class SdistFileTree implements FileTree, AutoCloseable {
-  private static final int MOST_KEPT = 8 << 20;
-  private static final int MOST_KEPT_FILE = 512 << 10;
-  private static final int MOST_LINKED = 100_000;
+  private static final int MAX_TOTAL_CACHED_BYTES = 8 << 20;
+  private static final int MAX_CACHED_FILE_BYTES = 512 << 10;
+  private static final int MAX_LINKED_FILES = 100_000;
 
   private final String fileName;
   private final Path archive;
   private final DiskCacheStore store;
-  private final Map<String, String> links = new TreeMap<>();
-  private final NavigableMap<String, FileContentFingerprint> files = new TreeMap<>();
-  private final Map<FileContentFingerprint, byte[]> kept = new HashMap<>();
-  private final Map<FileContentFingerprint, Long> offsets = new HashMap<>();
-  private final FileContentFingerprint.Reader fingerprints = new FileContentFingerprint.Reader();
-  private final Set<String> executables = new HashSet<>();
+  private final Map<String, String> linkTargets = new TreeMap<>();
+  private final NavigableMap<String, FileContentFingerprint> fingerprintsByPath = new TreeMap<>();
+  private final Map<FileContentFingerprint, byte[]> contentCache = new HashMap<>();
+  private final Map<FileContentFingerprint, Long> tempFileOffsets = new HashMap<>();
+  private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
+  private final Set<String> executablePaths = new HashSet<>();
   private final Set<String> symbolicLinks = new HashSet<>();
-  private final Set<String> folders = new HashSet<>();
-  private long keptBytes;
-  private @Nullable Path copy;
+  private final Set<String> directories = new HashSet<>();
+  private long cachedByteCount;
+  private @Nullable Path tempDirectory;
 
   private SdistFileTree(String fileName, Path archive, DiskCacheStore store) {
     this.fileName = fileName;
@@ -64,39 +64,39 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistFileTree read(String fileName, Path archive, DiskCacheStore store) {
     SdistFileTree sdist = new SdistFileTree(fileName, archive, store);
-    sdist.links.putAll(sdist.pass(sdist::add));
-    sdist.follow();
-    sdist.follow(); // links to links
+    sdist.linkTargets.putAll(sdist.forEachFile(sdist::indexFile));
+    sdist.expandLinks();
+    sdist.expandLinks(); // links to links
     return sdist;
   }
 
   /// The target of each link, as a path below the top folder.
-  public Map<String, String> links() {
-    return Collections.unmodifiableMap(links);
+  public Map<String, String> linkTargets() {
+    return Collections.unmodifiableMap(linkTargets);
   }
 
   @Override
   public NavigableSet<String> paths() {
-    return files.navigableKeySet();
+    return fingerprintsByPath.navigableKeySet();
   }
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return Objects.requireNonNull(files.get(path), path);
+    return Objects.requireNonNull(fingerprintsByPath.get(path), path);
   }
 
   @Override
-  public Optional<byte[]> content(String path, int most) {
-    FileContentFingerprint file = files.get(path);
-    if (file == null || file.size() > Math.min(most, MOST_TEXT)) {
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    FileContentFingerprint fingerprint = fingerprintsByPath.get(path);
+    if (fingerprint == null || fingerprint.size() > Math.min(maxBytes, MAX_CONTENT_BYTES)) {
       return Optional.empty();
     }
-    if (kept.containsKey(file)) {
-      return Optional.of(kept.get(file));
+    if (contentCache.containsKey(fingerprint)) {
+      return Optional.of(contentCache.get(fingerprint));
     }
-    try (RandomAccessFile in = new RandomAccessFile(copy().toFile(), "r")) {
-      byte[] content = new byte[(int) file.size()];
-      in.seek(Objects.requireNonNull(offsets.get(file)));
+    try (RandomAccessFile in = new RandomAccessFile(extractToTempFileOnce().toFile(), "r")) {
+      byte[] content = new byte[(int) fingerprint.size()];
+      in.seek(Objects.requireNonNull(tempFileOffsets.get(fingerprint)));
       in.readFully(content);
       return Optional.of(content);
     } catch (IOException e) {
@@ -106,55 +106,59 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
 
   @Override
   public boolean isExecutable(String path) {
-    return executables.contains(path);
+    return executablePaths.contains(path);
   }
 
   @Override
-  public boolean isLink(String path) {
+  public boolean isSymlink(String path) {
     return symbolicLinks.contains(path);
   }
 
   @Override
-  public SortedSet<String> emptyFolders() {
-    return folders.stream()
-        .filter(folder -> !hasFolder(folder))
+  public SortedSet<String> emptyDirectories() {
+    return directories.stream()
+        .filter(directory -> !hasDirectory(directory))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private Path copy() throws IOException {
-    if (copy == null) {
-      copy = store.createTempFolder("sdist");
+  private Path extractToTempFileOnce() throws IOException {
+    if (tempDirectory == null) {
+      tempDirectory = store.createTempFolder("sdist");
       try (FileChannel out =
           FileChannel.open(
-              copy.resolve("content"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-        pass((path, in) -> {
-          FileContentFingerprint file = fingerprint(path);
-          if (file.size() <= MOST_TEXT && offsets.putIfAbsent(file, out.position()) == null) {
+              tempDirectory.resolve("content"),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.WRITE)) {
+        forEachFile((path, in) -> {
+          FileContentFingerprint fingerprint = fingerprint(path);
+          if (fingerprint.size() <= MAX_CONTENT_BYTES
+              && tempFileOffsets.putIfAbsent(fingerprint, out.position()) == null) {
             in.transferTo(Channels.newOutputStream(out));
           }
         });
       }
     }
-    return copy.resolve("content");
+    return tempDirectory.resolve("content");
   }
 
-  private void add(String path, InputStream in) throws IOException {
-    if (keptBytes > MOST_KEPT || !isLikelyRead(path)) {
-      files.put(path, fingerprints.read(in));
+  private void indexFile(String path, InputStream in) throws IOException {
+    if (cachedByteCount > MAX_TOTAL_CACHED_BYTES || !isLikelyToBeRead(path)) {
+      fingerprintsByPath.put(path, hasher.computeFingerprint(in));
       return;
     }
-    byte[] head = in.readNBytes(MOST_KEPT_FILE);
-    FileContentFingerprint file =
-        fingerprints.read(new SequenceInputStream(new ByteArrayInputStream(head), in));
-    files.put(path, file);
-    if (file.size() == head.length) {
-      kept.put(file, head);
-      keptBytes += head.length;
+    byte[] firstBytes = in.readNBytes(MAX_CACHED_FILE_BYTES);
+    FileContentFingerprint fingerprint =
+        hasher.computeFingerprint(
+            new SequenceInputStream(new ByteArrayInputStream(firstBytes), in));
+    fingerprintsByPath.put(path, fingerprint);
+    if (fingerprint.size() == firstBytes.length) {
+      contentCache.put(fingerprint, firstBytes);
+      cachedByteCount += firstBytes.length;
     }
   }
 
-  private static boolean isLikelyRead(String path) {
-    String name = ArchiveMemberPaths.name(path);
+  private static boolean isLikelyToBeRead(String path) {
+    String name = ArchiveMemberPaths.fileName(path);
     return switch (name) {
       case "meson.build", "Cargo.toml" -> true;
       case "__init__.py" -> path.split("/").length <= 3;
@@ -168,86 +172,89 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     };
   }
 
-  private void follow() {
-    int count = 0;
-    for (Map.Entry<String, String> link : links.entrySet()) {
+  private void expandLinks() {
+    int linkedFileCount = 0;
+    for (Map.Entry<String, String> link : linkTargets.entrySet()) {
       String target = link.getValue();
-      for (String path : has(target) ? List.of(target) : List.copyOf(below(target + "/"))) {
-        if (++count > MOST_LINKED) {
-          throw refused(link.getKey(), "links to more than " + MOST_LINKED + " files");
+      for (String path :
+          hasFile(target) ? List.of(target) : List.copyOf(pathsUnder(target + "/"))) {
+        if (++linkedFileCount > MAX_LINKED_FILES) {
+          throw createArchiveError(
+              link.getKey(), "links to more than " + MAX_LINKED_FILES + " files");
         }
-        String linked = link.getKey() + path.substring(target.length());
-        files.put(linked, fingerprint(path));
+        String linkedPath = link.getKey() + path.substring(target.length());
+        fingerprintsByPath.put(linkedPath, fingerprint(path));
         if (isExecutable(path)) {
-          executables.add(linked);
+          executablePaths.add(linkedPath);
         }
       }
     }
   }
 
-  private AsamanException refused(String path, String what) {
-    return AsamanException.badArchive(fileName, path, what);
+  private AsamanException createArchiveError(String path, String message) {
+    return AsamanException.badArchive(fileName, path, message);
   }
 
   /// Takes the content of one file.
-  public interface FileReader {
-    void read(String path, InputStream content) throws IOException;
+  public interface FileContentConsumer {
+    void accept(String path, InputStream content) throws IOException;
   }
 
   /// Reads every regular file, and returns the target of each link.
-  public Map<String, String> pass(FileReader reader) {
-    Map<String, String> found = new TreeMap<>();
+  public Map<String, String> forEachFile(FileContentConsumer consumer) {
+    Map<String, String> targetsByLinkPath = new TreeMap<>();
     SourceArchiveReader.readCaseSensitive(
         fileName,
         archive,
         ArchiveLimits.DEFAULT,
         new ArchiveMemberSink() {
-          private String top = "";
+          private String rootDirectory = "";
 
           @Override
           public void directory(String path) {
-            folders.add(ArchiveMemberPaths.asFolder((path + "/").split("/", 2)[1]));
+            directories.add(ArchiveMemberPaths.toDirectoryPath((path + "/").split("/", 2)[1]));
           }
 
           @Override
           public void file(String path, boolean executable, InputStream content)
               throws IOException {
             if (executable) {
-              executables.add(inner(path));
+              executablePaths.add(stripRootDirectory(path));
             }
-            reader.read(inner(path), content);
+            consumer.accept(stripRootDirectory(path), content);
           }
 
           @Override
           public void symlink(String path, String target) {
-            symbolicLinks.add(inner(path));
-            found.put(
-                inner(path),
-                ArchiveMemberPaths.normal(ArchiveMemberPaths.folder(inner(path)) + target));
+            symbolicLinks.add(stripRootDirectory(path));
+            targetsByLinkPath.put(
+                stripRootDirectory(path),
+                ArchiveMemberPaths.normalize(
+                    ArchiveMemberPaths.parentDirectory(stripRootDirectory(path)) + target));
           }
 
           @Override
-          public void hardLink(String path, String existing) {
-            found.put(inner(path), inner(existing));
+          public void hardLink(String path, String targetPath) {
+            targetsByLinkPath.put(stripRootDirectory(path), stripRootDirectory(targetPath));
           }
 
-          private String inner(String path) {
-            if (top.isEmpty()) {
-              top = ArchiveMemberPaths.top(path);
+          private String stripRootDirectory(String path) {
+            if (rootDirectory.isEmpty()) {
+              rootDirectory = ArchiveMemberPaths.topLevelDirectory(path);
             }
-            if (top.isEmpty() || !path.startsWith(top)) {
-              throw refused(path, "is outside the top folder of the source");
+            if (rootDirectory.isEmpty() || !path.startsWith(rootDirectory)) {
+              throw createArchiveError(path, "is outside the top folder of the source");
             }
-            return path.substring(top.length());
+            return path.substring(rootDirectory.length());
           }
         });
-    return found;
+    return targetsByLinkPath;
   }
 
   @Override
   public void close() {
-    if (copy != null) {
-      store.deleteTempFolder(copy);
+    if (tempDirectory != null) {
+      store.deleteTempFolder(tempDirectory);
     }
   }
 }

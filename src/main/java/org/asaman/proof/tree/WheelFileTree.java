@@ -24,31 +24,32 @@ import org.asaman.formats.requirements.Version;
 
 /// The files of an open wheel.
 public final class WheelFileTree implements FileTree, AutoCloseable {
-  /// The wheel's own `.dist-info` folder among its [#installed] paths.
-  public static final String INFO = ".dist-info/";
+  /// The wheel's own `.dist-info` folder among its [#toInstalledLayout] paths.
+  public static final String DIST_INFO_DIRECTORY = ".dist-info/";
 
   /// What is installed outside `site-packages`, such as `.data/scripts/`.
-  public static final String DATA = ".data/";
+  public static final String DATA_DIRECTORY = ".data/";
 
   /// Files are streamed, so a wheel may be larger than one that is rebuilt.
-  private static final ArchiveLimits LIMITS =
+  private static final ArchiveLimits ARCHIVE_LIMITS =
       new ArchiveLimits(
           16L << 30,
           ArchiveLimits.DEFAULT.maxMembers(),
           ArchiveLimits.DEFAULT.maxCompressionRatio());
 
-  private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
+  private static final Pattern PURELIB_OR_PLATLIB_PATTERN =
+      Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
 
   private final ZipArchive archive;
   private final TreeMap<String, ZipMember> members = new TreeMap<>();
-  private final Map<String, FileContentFingerprint> fingerprints = new HashMap<>();
-  private final FileContentFingerprint.Reader reader = new FileContentFingerprint.Reader();
+  private final Map<String, FileContentFingerprint> fingerprintCache = new HashMap<>();
+  private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
 
   /// Opens a wheel.
   ///
-  /// @param name what a refusal calls the wheel
-  public WheelFileTree(String name, Path wheel) {
-    archive = ZipArchive.open(name, wheel, LIMITS);
+  /// @param displayName what a refusal calls the wheel
+  public WheelFileTree(String displayName, Path wheel) {
+    archive = ZipArchive.open(displayName, wheel, ARCHIVE_LIMITS);
     archive.members().stream()
         .filter(member -> !member.isDirectory())
         .forEach(member -> members.put(member.name(), member));
@@ -60,7 +61,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   }
 
   public List<String> pathsInArchiveOrder() {
-    return archive.members().stream().map(ZipMember::name).filter(this::has).toList();
+    return archive.members().stream().map(ZipMember::name).filter(this::hasFile).toList();
   }
 
   public boolean isCaseSensitive() {
@@ -78,76 +79,93 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   }
 
   @Override
-  public SortedSet<String> emptyFolders() {
+  public SortedSet<String> emptyDirectories() {
     return archive.members().stream()
         .filter(ZipMember::isDirectory)
-        .map(folder -> folder.name() + "/")
-        .filter(folder -> !hasFolder(folder))
+        .map(directory -> directory.name() + "/")
+        .filter(directory -> !hasDirectory(directory))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Override
-  public boolean isLink(String path) {
+  public boolean isSymlink(String path) {
     ZipMember member = members.get(path);
     return member != null && member.isSymlink();
   }
 
   /// The first `.dist-info` folder that is named like the release, or else the usual name.
-  public String infoFolder(Release release) {
+  public String findDistInfoDirectory(Release release) {
     return paths().stream()
-        .filter(path -> path.contains(INFO))
-        .map(ArchiveMemberPaths::top)
-        .filter(top ->
-            top.endsWith(INFO) && names(top.substring(0, top.length() - INFO.length()), release))
+        .filter(path -> path.contains(DIST_INFO_DIRECTORY))
+        .map(ArchiveMemberPaths::topLevelDirectory)
+        .filter(topLevelDirectory ->
+            topLevelDirectory.endsWith(DIST_INFO_DIRECTORY)
+                && matchesRelease(
+                    topLevelDirectory.substring(
+                        0, topLevelDirectory.length() - DIST_INFO_DIRECTORY.length()),
+                    release))
         .findFirst()
-        .orElse(release.name().value().replace('-', '_') + "-" + release.version() + INFO);
+        .orElse(
+            release.name().value().replace('-', '_')
+                + "-"
+                + release.version()
+                + DIST_INFO_DIRECTORY);
   }
 
-  private static boolean names(String stem, Release release) {
-    int dash = stem.lastIndexOf('-');
-    return dash > 0
-        && release.hasName(stem.substring(0, dash))
-        && Version.tryParse(stem.substring(dash + 1)).equals(Optional.of(release.version()));
+  private static boolean matchesRelease(String nameAndVersion, Release release) {
+    int dashIndex = nameAndVersion.lastIndexOf('-');
+    return dashIndex > 0
+        && release.hasName(nameAndVersion.substring(0, dashIndex))
+        && Version.tryParse(nameAndVersion.substring(dashIndex + 1))
+            .equals(Optional.of(release.version()));
   }
 
-  /// The files by where they get installed: relative to `site-packages`, or below [#INFO] or
-  /// [#DATA]. Leaves out each file whose place installers or systems disagree on.
-  public PathMappedFileTree installed(Release release) {
-    String info = infoFolder(release);
+  /// The files by where they get installed: relative to `site-packages`, or below
+  /// [#DIST_INFO_DIRECTORY] or [#DATA_DIRECTORY]. Leaves out each file whose place installers or
+  /// systems disagree on.
+  public PathMappedFileTree toInstalledLayout(Release release) {
+    String distInfoDirectory = findDistInfoDirectory(release);
     // uv moves only the files of the folder that is spelled like `.dist-info`.
-    String data = info.substring(0, info.length() - INFO.length()) + DATA;
-    NavigableMap<String, String> places = new TreeMap<>();
+    String dataDirectory =
+        distInfoDirectory.substring(0, distInfoDirectory.length() - DIST_INFO_DIRECTORY.length())
+            + DATA_DIRECTORY;
+    NavigableMap<String, String> membersByInstallPath = new TreeMap<>();
     for (String path : paths()) {
-      String top = ArchiveMemberPaths.top(path).toLowerCase(Locale.ROOT);
-      if (path.startsWith(info)) {
-        places.put(INFO + path.substring(info.length()), path);
-      } else if (!top.equals(INFO) && !top.endsWith(DATA)) {
-        places.put(path, path);
+      String topLevelDirectory =
+          ArchiveMemberPaths.topLevelDirectory(path).toLowerCase(Locale.ROOT);
+      if (path.startsWith(distInfoDirectory)) {
+        membersByInstallPath.put(
+            DIST_INFO_DIRECTORY + path.substring(distInfoDirectory.length()), path);
+      } else if (!topLevelDirectory.equals(DIST_INFO_DIRECTORY)
+          && !topLevelDirectory.endsWith(DATA_DIRECTORY)) {
+        membersByInstallPath.put(path, path);
       }
     }
     // Some systems keep `purelib` and `platlib` apart, so a package must be in one of them.
-    Map<String, String> schemes = new HashMap<>();
-    places.keySet().forEach(path -> schemes.put(path.split("/", 2)[0], ""));
-    for (String path : below(data)) {
-      String inner = path.substring(data.length());
-      Matcher library = LIBRARY.matcher(inner);
-      if (!library.matches()) {
-        places.put(DATA + inner, path);
-      } else if (schemes
-          .computeIfAbsent(library.group(2).split("/", 2)[0], _ -> library.group(1))
-          .equals(library.group(1))) {
-        places.put(library.group(2), path);
+    Map<String, String> schemesByTopLevelName = new HashMap<>();
+    membersByInstallPath
+        .keySet()
+        .forEach(path -> schemesByTopLevelName.put(path.split("/", 2)[0], ""));
+    for (String path : pathsUnder(dataDirectory)) {
+      String relativePath = path.substring(dataDirectory.length());
+      Matcher libraryMatcher = PURELIB_OR_PLATLIB_PATTERN.matcher(relativePath);
+      if (!libraryMatcher.matches()) {
+        membersByInstallPath.put(DATA_DIRECTORY + relativePath, path);
+      } else if (schemesByTopLevelName
+          .computeIfAbsent(libraryMatcher.group(2).split("/", 2)[0], _ -> libraryMatcher.group(1))
+          .equals(libraryMatcher.group(1))) {
+        membersByInstallPath.put(libraryMatcher.group(2), path);
       }
     }
-    return new PathMappedFileTree(this, places);
+    return new PathMappedFileTree(this, membersByInstallPath);
   }
 
   @Override
-  public Optional<byte[]> content(String path, int most) {
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
     ZipMember member = members.get(path);
-    return member == null || member.size() > most
+    return member == null || member.size() > maxBytes
         ? Optional.empty()
-        : Optional.of(head(path, most));
+        : Optional.of(readFirstBytes(path, maxBytes));
   }
 
   @Override
@@ -157,7 +175,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return fingerprints.computeIfAbsent(path, _ -> reader.read(this, path));
+    return fingerprintCache.computeIfAbsent(path, _ -> hasher.computeFingerprint(this, path));
   }
 
   @Override

@@ -17,44 +17,46 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// The origins of a wheel's files, compressed until a report reads them. A large lock has millions.
 final class CompressedWheelMemberSourceList extends AbstractList<WheelMemberSource> {
-  private final String packed;
+  private final String compressedBase64;
   private final int size;
-  private volatile WeakReference<List<WheelMemberSource>> unpacked = new WeakReference<>(null);
+  private volatile WeakReference<List<WheelMemberSource>> decompressedCache =
+      new WeakReference<>(null);
 
-  CompressedWheelMemberSourceList(String packed, int size) {
-    this.packed = packed;
+  CompressedWheelMemberSourceList(String compressedBase64, int size) {
+    this.compressedBase64 = compressedBase64;
     this.size = size;
   }
 
-  static String pack(List<WheelMemberSource> origins) {
+  static String compress(List<WheelMemberSource> memberSources) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(origins), bytes);
+      ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(memberSources), bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return Base64.getEncoder().encodeToString(bytes.toByteArray());
   }
 
-  private List<WheelMemberSource> unpack() {
-    List<WheelMemberSource> origins = unpacked.get();
-    if (origins == null) {
-      InputStream json =
-          new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(packed)));
-      origins = List.of(JsonMapper.shared().readValue(json, WheelMemberSource[].class));
-      unpacked = new WeakReference<>(origins);
+  private List<WheelMemberSource> decompress() {
+    List<WheelMemberSource> memberSources = decompressedCache.get();
+    if (memberSources == null) {
+      InputStream jsonStream =
+          new InflaterInputStream(
+              new ByteArrayInputStream(Base64.getDecoder().decode(compressedBase64)));
+      memberSources = List.of(JsonMapper.shared().readValue(jsonStream, WheelMemberSource[].class));
+      decompressedCache = new WeakReference<>(memberSources);
     }
-    return origins;
+    return memberSources;
   }
 
   @Override
   public WheelMemberSource get(int index) {
-    return unpack().get(index);
+    return decompress().get(index);
   }
 
   @Override
   public Iterator<WheelMemberSource> iterator() {
-    return unpack().iterator();
+    return decompress().iterator();
   }
 
   @Override

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.Source;
+import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.model.VerificationFinding;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -14,58 +14,62 @@ public record GitRepositoryCheckResultJson(
     GitRepositoryCheckResult.Status result,
     String summary,
     Optional<String> url,
-    @JsonProperty("claimed-by") Optional<GitRepositoryCheckResult.ClaimedBy> claimedBy,
+    @JsonProperty("claimed-by") Optional<GitRepositoryCheckResult.RepositoryUrlSource> claimedBy,
     Optional<String> commit,
     Optional<String> tag,
     Optional<String> branch,
     String folder,
-    Optional<GitRepositoryCheckResult.Compared> compared,
-    List<GitRepositoryCheckResult.Obstacle> causes,
+    Optional<GitRepositoryCheckResult.ComparedFile> compared,
+    List<GitRepositoryCheckResult.RepositoryProblem> causes,
     List<VerificationFindingJson> members,
     List<VerificationFindingJson> unchecked,
     List<String> notes,
     Optional<List<VerificationFindingJson>> inert) {
-  static GitRepositoryCheckResultJson of(GitRepositoryCheckResult outcome) {
+  static GitRepositoryCheckResultJson of(GitRepositoryCheckResult checkResult) {
 
-    Optional<Source> source = outcome.source();
+    Optional<SourceRevision> source = checkResult.source();
     return new GitRepositoryCheckResultJson(
-        outcome.status(),
-        outcome.summary(),
-        source.map(Source::repository),
-        source.map(Source::claimedBy),
-        source.flatMap(Source::commit),
-        source.flatMap(Source::tag),
-        source.flatMap(Source::branch),
-        source.map(Source::folder).orElse(""),
-        outcome.compared(),
-        outcome.obstacles(),
-        VerificationFindingJson.write(outcome.differing()),
-        VerificationFindingJson.write(outcome.unchecked()),
-        outcome.remarks(),
-        Optional.of(VerificationFindingJson.write(outcome.notes())));
+        checkResult.status(),
+        checkResult.summary(),
+        source.map(SourceRevision::repositoryUrl),
+        source.map(SourceRevision::urlSource),
+        source.flatMap(SourceRevision::commit),
+        source.flatMap(SourceRevision::tag),
+        source.flatMap(SourceRevision::branch),
+        source.map(SourceRevision::subdirectory).orElse(""),
+        checkResult.comparedFile(),
+        checkResult.problems(),
+        VerificationFindingJson.fromFindings(checkResult.mismatchFindings()),
+        VerificationFindingJson.fromFindings(checkResult.uncheckedFileFindings()),
+        checkResult.remarks(),
+        Optional.of(VerificationFindingJson.fromFindings(checkResult.notes())));
   }
 
-  GitRepositoryCheckResult outcome() {
-    List<VerificationFinding> all =
-        new ArrayList<>(VerificationFindingJson.read(List.of(members, unchecked)));
-    inert.orElse(List.of()).forEach(one -> all.add(one.finding().asNote()));
+  GitRepositoryCheckResult toResult() {
+    List<VerificationFinding> findings =
+        new ArrayList<>(VerificationFindingJson.toFindings(List.of(members, unchecked)));
+    inert.orElse(List.of()).forEach(findingJson -> findings.add(findingJson.toFinding().asNote()));
     return new GitRepositoryCheckResult(
-        url.map(
-            address -> new Source(address, claimedBy.orElseThrow(), commit, tag, branch, folder)),
+        url.map(repositoryUrl ->
+            new SourceRevision(
+                repositoryUrl, claimedBy.orElseThrow(), commit, tag, branch, folder)),
         causes,
-        all,
+        findings,
         notes,
         compared);
   }
 
   /// As much as the policy needs: all but the lines of the files.
-  public static String brief(GitRepositoryCheckResult outcome) {
-    List<VerificationFinding> bare =
-        outcome.findings().stream().map(file -> file.showingOnly(List.of())).toList();
-    return JsonMapper.shared().writeValueAsString(of(outcome.with(bare)));
+  public static String serializeWithoutDiffs(GitRepositoryCheckResult checkResult) {
+    List<VerificationFinding> findingsWithoutDiffs =
+        checkResult.findings().stream()
+            .map(finding -> finding.withOnlyDifferences(List.of()))
+            .toList();
+    return JsonMapper.shared()
+        .writeValueAsString(of(checkResult.withFindings(findingsWithoutDiffs)));
   }
 
-  public static GitRepositoryCheckResult read(String text) {
-    return JsonMapper.shared().readValue(text, GitRepositoryCheckResultJson.class).outcome();
+  public static GitRepositoryCheckResult deserialize(String json) {
+    return JsonMapper.shared().readValue(json, GitRepositoryCheckResultJson.class).toResult();
   }
 }

@@ -46,188 +46,211 @@ import org.asaman.proof.tree.WheelFileTree;
 /// Chooses the file that stands for a release, and compares it with its commit: once file by file,
 /// and for each wheel by a build.
 final class GitRepositoryCheckRunner {
-  private final PublishedDistributionFetcher hosted;
-  private final GitRepositoryCheck check;
+  private final PublishedDistributionFetcher fetcher;
+  private final GitRepositoryCheck repositoryCheck;
   private final ProjectConfig config;
 
   /// Empty if the run builds nothing.
-  private final List<PublishedWheelRebuilder> pythons;
+  private final List<PublishedWheelRebuilder> rebuilders;
 
-  private final Map<GitRepositoryCheckResult.Compared, ScreenedSource> done =
+  private final Map<GitRepositoryCheckResult.ComparedFile, CommitComparison> comparisonCache =
       new ConcurrentHashMap<>();
 
   /// What is left to check of one commit.
-  private record Rest(
-      StraySdistFileInWheelDetector strays, Optional<CommitAndReleaseWheelComparer> proof) {}
+  private record FollowUpChecks(
+      StraySdistFileInWheelDetector strayFileDetector,
+      Optional<CommitAndReleaseWheelComparer> buildComparer) {}
 
-  private record ScreenedSource(GitRepositoryCheckResult outcome, Rest rest) {}
+  private record CommitComparison(
+      GitRepositoryCheckResult repositoryResult, FollowUpChecks followUpChecks) {}
 
   GitRepositoryCheckRunner(
-      WheelBuildService service,
-      WheelBuildService.RebuildSession builds,
+      WheelBuildService buildService,
+      WheelBuildService.RebuildSession session,
       VerifyOptions options,
       ProgressListener listener) {
-    hosted = new PublishedDistributionFetcher(service.store(), builds.index());
-    check =
+    fetcher = new PublishedDistributionFetcher(buildService.store(), session.index());
+    repositoryCheck =
         new GitRepositoryCheck(
-            service.store(),
-            builds.index(),
+            buildService.store(),
+            session.index(),
             options.policy().config().repository(),
-            service.environment(),
+            buildService.environment(),
             listener);
     config =
-        builds.inputs().stream()
+        session.inputs().stream()
             .map(InterpreterFilteredRequirements::config)
             .findFirst()
             .orElse(ProjectConfig.NONE);
-    pythons =
-        options.quick() || options.rebuild() == LocalRebuildPolicy.NEVER
+    rebuilders =
+        options.isQuickCheck() || options.rebuildPolicy() == LocalRebuildPolicy.NEVER
             ? List.of()
-            : builds.rebuilders();
+            : session.rebuilders();
   }
 
   /// Compares the source distribution that the wheel must come from, or else the wheel.
-  GitRepositoryCheckResult ofWheel(WheelToVerify wheel, WheelVerificationResult result)
+  GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult result)
       throws InterruptedException {
     try {
-      ScreenedSource source = screen(wheel.release(), hosted.sdistOrWheel(wheel));
-      List<VerificationFinding> more = new ArrayList<>(installed(source.rest().strays(), wheel));
-      if (source.rest().proof().isPresent()) {
-        CommitAndReleaseWheelComparer proof = source.rest().proof().get();
-        more.addAll(
-            switch (result.outcome()) {
+      CommitComparison comparison =
+          compareFilesWithCommit(wheel.release(), fetcher.findSdistOrWheel(wheel));
+      List<VerificationFinding> additionalFindings =
+          new ArrayList<>(
+              findStrayFilesInWheel(comparison.followUpChecks().strayFileDetector(), wheel));
+      if (comparison.followUpChecks().buildComparer().isPresent()) {
+        CommitAndReleaseWheelComparer buildComparer =
+            comparison.followUpChecks().buildComparer().get();
+        additionalFindings.addAll(
+            switch (result.wheelComparison()) {
               case QuickCheckResult _ -> List.of();
-              case RebuildCheckResult _ when result.has(MismatchOrFailureCause.FROM_COMMIT) ->
-                  List.of(VerificationFinding.of(FindingType.BROKEN_SDIST, proof.file()));
-              case CheckNotRunResult _ when !result.has(MismatchOrFailureCause.NO_SDIST) ->
-                  proof.notBuilt("the wheel was not rebuilt");
-              case CheckNotRunResult _, RebuildCheckResult _ -> proof.compare(result.attempt());
+              case RebuildCheckResult _ when result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ->
+                  List.of(
+                      VerificationFinding.of(FindingType.BROKEN_SDIST, buildComparer.fileName()));
+              case CheckNotRunResult _ when !result.hasCause(MismatchOrFailureCause.NO_SDIST) ->
+                  buildComparer.createNotBuiltNote("the wheel was not rebuilt");
+              case CheckNotRunResult _, RebuildCheckResult _ ->
+                  buildComparer.compare(result.localRebuild());
             });
       }
-      return source.outcome().plus(more);
+      return comparison.repositoryResult().withAddedFindings(additionalFindings);
     } catch (RuntimeException | StackOverflowError e) {
-      return unreadable(VerificationErrorClassification.problemOf(wheel.release(), e));
+      return createErrorResult(
+          VerificationErrorClassification.toReleaseProblem(wheel.release(), e));
     }
   }
 
   /// The commit of a wheel's release as a source, if nothing casts doubt on that commit.
-  Optional<SourcePackage> commit(WheelToVerify wheel) throws InterruptedException {
+  Optional<SourcePackage> findCommitSource(WheelToVerify wheel) throws InterruptedException {
     try {
-      ScreenedSource source = screen(wheel.release(), hosted.sdistOrWheel(wheel));
-      return source
-          .rest()
-          .proof()
-          .filter(_ -> source.outcome().obstacles().isEmpty())
-          .map(proof -> proof.commit().get());
+      CommitComparison comparison =
+          compareFilesWithCommit(wheel.release(), fetcher.findSdistOrWheel(wheel));
+      return comparison
+          .followUpChecks()
+          .buildComparer()
+          .filter(_ -> comparison.repositoryResult().problems().isEmpty())
+          .map(buildComparer -> buildComparer.commitSource().get());
     } catch (RuntimeException | StackOverflowError _) {
       return Optional.empty(); // the comparison with the commit reports it
     }
   }
 
   /// The worst outcome of the source distributions that the hashes permit.
-  GitRepositoryCheckResult ofSource(DependencyToVerify dependency) throws InterruptedException {
+  GitRepositoryCheckResult checkSdists(DependencyToVerify dependency) throws InterruptedException {
     Release release = dependency.release();
     List<Hash> hashes = dependency.hashes();
     try {
-      List<GitRepositoryCheckResult> outcomes = new ArrayList<>();
+      List<GitRepositoryCheckResult> repositoryResults = new ArrayList<>();
       for (SdistCandidate sdist :
-          new SdistFinder(hosted.index()).findPinned(release.name(), release.version(), hashes)) {
-        Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
-        ScreenedSource source = screen(release, sdist.file().withHash(Hash.sha256(content.hash())));
-        Optional<CommitAndReleaseWheelComparer> proof = source.rest().proof();
-        outcomes.add(
-            source
-                .outcome()
-                .plus(
-                    proof.isPresent() ? proof.get().compare(LocalRebuildSummary.NONE) : List.of()));
+          new SdistFinder(fetcher.index()).findPinned(release.name(), release.version(), hashes)) {
+        Digest archiveDigest = fetcher.index().download(sdist.file(), hashes, fetcher.store());
+        CommitComparison comparison =
+            compareFilesWithCommit(
+                release, sdist.file().withHash(Hash.sha256(archiveDigest.hash())));
+        Optional<CommitAndReleaseWheelComparer> buildComparer =
+            comparison.followUpChecks().buildComparer();
+        repositoryResults.add(
+            comparison
+                .repositoryResult()
+                .withAddedFindings(
+                    buildComparer.isPresent()
+                        ? buildComparer.get().compare(LocalRebuildSummary.NONE)
+                        : List.of()));
       }
       return Collections.max(
-          outcomes,
+          repositoryResults,
           Comparator.comparing(GitRepositoryCheckResult::status)
-              .thenComparingInt(one -> one.findings().size()));
+              .thenComparingInt(result -> result.findings().size()));
     } catch (RuntimeException | StackOverflowError e) {
-      return unreadable(VerificationErrorClassification.problemOf(release, e));
+      return createErrorResult(VerificationErrorClassification.toReleaseProblem(release, e));
     }
   }
 
-  private List<VerificationFinding> installed(
-      StraySdistFileInWheelDetector strays, WheelToVerify wheel) {
-    if (strays.byContent().isEmpty()) {
+  private List<VerificationFinding> findStrayFilesInWheel(
+      StraySdistFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
+    if (strayFileDetector.findingsByContentHash().isEmpty()) {
       return List.of();
     }
     Path file =
-        wheel instanceof WheelToVerify.OnDisk own
-            ? own.path()
-            : hosted
+        wheel instanceof WheelToVerify.OnDisk localWheel
+            ? localWheel.path()
+            : fetcher
                 .store()
                 .verifiedPath(
-                    hosted.fetch(wheel.release().name(), hosted.find(wheel).wheel().orElseThrow()));
+                    fetcher.download(
+                        wheel.release().name(),
+                        fetcher.findWheelAndSdist(wheel).wheel().orElseThrow()));
     try (WheelFileTree files =
         new WheelFileTree("the wheel of " + wheel.release().displayName(), file)) {
-      return strays.in(files);
+      return strayFileDetector.findInstalledStrayFiles(files);
     }
   }
 
-  private ScreenedSource screen(Release release, DistributionFile file)
+  private CommitComparison compareFilesWithCommit(Release release, DistributionFile file)
       throws InterruptedException {
-    Digest content =
+    Digest archiveDigest =
         file.sha256()
-            .flatMap(hosted.store()::findBySha256)
-            .orElseGet(() -> hosted.fetch(release.name(), file));
-    GitRepositoryCheckResult.Compared compared =
-        new GitRepositoryCheckResult.Compared(file.filename(), content.hash());
-    ScreenedSource source = done.get(compared);
-    if (source == null) {
-      Map<List<String>, Rest> candidates = new HashMap<>();
-      GitRepositoryCheckResult outcome =
-          check.check(
+            .flatMap(fetcher.store()::findBySha256)
+            .orElseGet(() -> fetcher.download(release.name(), file));
+    GitRepositoryCheckResult.ComparedFile archiveId =
+        new GitRepositoryCheckResult.ComparedFile(file.filename(), archiveDigest.hash());
+    CommitComparison comparison = comparisonCache.get(archiveId);
+    if (comparison == null) {
+      Map<List<String>, FollowUpChecks> checksByCommitAndDirectory = new HashMap<>();
+      GitRepositoryCheckResult repositoryResult =
+          repositoryCheck.check(
               release,
               file,
-              hosted.store().verifiedPath(content),
-              (_, files, commit, folder) -> {
-                ReleaseToCommitComparer.Outcome found =
+              fetcher.store().verifiedPath(archiveDigest),
+              (_, files, commit, projectDirectory) -> {
+                ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(
-                        release, files, commit, folder, pythons, config);
-                Optional<CommitAndReleaseWheelComparer> proof =
-                    pythons.stream()
+                        release, files, commit, projectDirectory, rebuilders, config);
+                Optional<CommitAndReleaseWheelComparer> buildComparer =
+                    rebuilders.stream()
                         .findFirst()
-                        .map(builds ->
-                            CommitAndReleaseWheelComparer.read(
-                                commit, folder, release, builds, config))
-                        .map(read ->
+                        .map(rebuilder ->
+                            CommitAndReleaseWheelComparer.readCommitSource(
+                                commit, projectDirectory, release, rebuilder, config))
+                        .map(commitSource ->
                             new CommitAndReleaseWheelComparer(
                                 release,
                                 file.filename(),
-                                content,
-                                read,
-                                found.screened(),
-                                pythons,
+                                archiveDigest,
+                                commitSource,
+                                fileComparison.comparedFiles(),
+                                rebuilders,
                                 config));
-                candidates.put(List.of(commit.commit(), folder), new Rest(found.strays(), proof));
-                return found;
+                checksByCommitAndDirectory.put(
+                    List.of(commit.commit(), projectDirectory),
+                    new FollowUpChecks(fileComparison.strayFileDetector(), buildComparer));
+                return fileComparison;
               });
-      Rest rest =
-          outcome
+      FollowUpChecks followUpChecks =
+          repositoryResult
               .source()
-              .flatMap(chosen ->
-                  chosen
+              .flatMap(selectedSource ->
+                  selectedSource
                       .commit()
-                      .map(id ->
-                          Objects.requireNonNull(candidates.get(List.of(id, chosen.folder())))))
-              .orElse(new Rest(StraySdistFileInWheelDetector.NONE, Optional.empty()));
-      source = new ScreenedSource(outcome.about(compared), rest);
-      done.put(compared, source);
+                      .map(commitId ->
+                          Objects.requireNonNull(
+                              checksByCommitAndDirectory.get(
+                                  List.of(commitId, selectedSource.subdirectory())))))
+              .orElse(new FollowUpChecks(StraySdistFileInWheelDetector.NONE, Optional.empty()));
+      comparison =
+          new CommitComparison(repositoryResult.withComparedFile(archiveId), followUpChecks);
+      comparisonCache.put(archiveId, comparison);
     }
-    return source;
+    return comparison;
   }
 
-  private static GitRepositoryCheckResult unreadable(Problem problem) {
-    boolean temporary =
-        VerificationErrorClassification.of(problem).cause() == MismatchOrFailureCause.NO_ANSWER;
-    return GitRepositoryCheckResult.stopped(
-        temporary
-            ? GitRepositoryCheckResult.Reason.UNREACHABLE
-            : GitRepositoryCheckResult.Reason.UNREADABLE,
+  private static GitRepositoryCheckResult createErrorResult(Problem problem) {
+    boolean isTransient =
+        VerificationErrorClassification.classify(problem).cause()
+            == MismatchOrFailureCause.NO_ANSWER;
+    return GitRepositoryCheckResult.ofEarlyFailure(
+        isTransient
+            ? GitRepositoryCheckResult.ProblemReason.UNREACHABLE
+            : GitRepositoryCheckResult.ProblemReason.UNREADABLE,
         ProblemFormatter.oneLine(problem));
   }
 }

@@ -30,119 +30,127 @@ import tools.jackson.databind.json.JsonMapper;
 /// minutes.
 final class InstallableWheelListCache {
   /// The public index lets installers keep its pages this long.
-  private static final Duration FRESH = Duration.ofMinutes(10);
+  private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
 
   private final DiskCacheStore store;
   private final PackageIndexClient index;
-  private final InstallableWheelFinder selector;
-  private final String conditions;
+  private final InstallableWheelFinder wheelFinder;
+  private final String settingsCacheKey;
 
   /// The day of the last answer, for each package that the index did not answer for today.
-  private final Map<String, Long> unconfirmed = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> staleEpochDayByRelease = new ConcurrentSkipListMap<>();
 
   /// @param validators the headers that ask whether the page has changed
-  private record Entry(
-      long second, Map<String, String> validators, InstallableWheelFinder.Selected selected) {
-    long day() {
+  private record CacheEntry(
+      long second, Map<String, String> validators, InstallableWheelFinder.WheelSelection selected) {
+    long epochDay() {
       return Duration.ofSeconds(second).toDays();
     }
   }
 
-  InstallableWheelListCache(InstallableWheelFinder selector, String conditions) {
-    this.store = selector.store();
-    this.index = selector.index();
-    this.selector = selector;
-    this.conditions = conditions;
+  InstallableWheelListCache(InstallableWheelFinder wheelFinder, String settingsCacheKey) {
+    this.store = wheelFinder.store();
+    this.index = wheelFinder.index();
+    this.wheelFinder = wheelFinder;
+    this.settingsCacheKey = settingsCacheKey;
   }
 
-  InstallableWheelFinder.Selected select(DependencyToVerify dependency) {
+  InstallableWheelFinder.WheelSelection selectWheels(DependencyToVerify dependency) {
     ProjectName name = dependency.release().name();
     Digest key =
         Digest.ofLines(
-            "selection by rules " + FindingType.VERSION,
-            conditions,
+            "selection by rules " + FindingType.RULES_VERSION,
+            settingsCacheKey,
             dependency.release() + " " + dependency.hashes() + dependency.files());
-    Optional<Entry> known =
+    Optional<CacheEntry> cachedEntry =
         store
             .findValue(key)
             .filter(bytes -> bytes.length > 0)
-            .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class));
-    boolean pinned = known.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
-    if (known
-        .filter(entry -> pinned ? entry.day() == today() : isFresh(entry) && index.isRemote(name))
+            .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class));
+    boolean isPinnedByHash =
+        cachedEntry.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
+    if (cachedEntry
+        .filter(entry ->
+            isPinnedByHash
+                ? entry.epochDay() == currentEpochDay()
+                : isFresh(entry) && index.isRemote(name))
         .isPresent()) {
-      return known.get().selected();
+      return cachedEntry.get().selected();
     }
     try {
       JvmHeapTrimmer.trim();
-      if (known.isPresent() && index.isPageUnchanged(name, known.get().validators())) {
-        return keep(key, known.get().validators(), known.get().selected());
+      if (cachedEntry.isPresent() && index.isPageUnchanged(name, cachedEntry.get().validators())) {
+        return putEntry(key, cachedEntry.get().validators(), cachedEntry.get().selected());
       }
-      InstallableWheelFinder.Selected selected = selector.select(dependency);
-      if (isPinned(dependency, selected) || (isComplete(selected) && index.isRemote(name))) {
-        return keep(key, index.conditionalHeaders(name), selected);
+      InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
+      if (isPinned(dependency, selection) || (isComplete(selection) && index.isRemote(name))) {
+        return putEntry(key, index.conditionalHeaders(name), selection);
       }
-      known.ifPresent(_ -> forget(key));
-      return selected;
+      cachedEntry.ifPresent(_ -> invalidate(key));
+      return selection;
     } catch (AsamanException e) {
-      if (!pinned || !e.problem().isTransient()) {
-        known.ifPresent(_ -> forget(key));
+      if (!isPinnedByHash || !e.problem().isTransient()) {
+        cachedEntry.ifPresent(_ -> invalidate(key));
         throw e;
       }
-      unconfirmed.put(dependency.release().displayName(), known.get().day());
-      return known.get().selected();
+      staleEpochDayByRelease.put(dependency.release().displayName(), cachedEntry.get().epochDay());
+      return cachedEntry.get().selected();
     }
   }
 
-  private static boolean isFresh(Entry entry) {
-    return Math.abs(Instant.now().getEpochSecond() - entry.second()) < FRESH.toSeconds();
+  private static boolean isFresh(CacheEntry entry) {
+    return Math.abs(Instant.now().getEpochSecond() - entry.second())
+        < UNPINNED_ENTRY_TTL.toSeconds();
   }
 
-  private static boolean isComplete(InstallableWheelFinder.Selected selected) {
-    return selected.missing().isEmpty()
-        && selected.leftOut().stream()
-            .noneMatch(one -> one.reason() == VerificationCoverage.Reason.HASH);
+  private static boolean isComplete(InstallableWheelFinder.WheelSelection selection) {
+    return selection.missing().isEmpty()
+        && selection.leftOut().stream()
+            .noneMatch(skippedFile -> skippedFile.reason() == VerificationCoverage.SkipReason.HASH);
   }
 
   private static boolean isPinned(
-      DependencyToVerify dependency, InstallableWheelFinder.Selected selected) {
-    return isComplete(selected)
-        && !selected.wheels().isEmpty()
-        && selected.wheels().stream()
+      DependencyToVerify dependency, InstallableWheelFinder.WheelSelection selection) {
+    return isComplete(selection)
+        && !selection.wheels().isEmpty()
+        && selection.wheels().stream()
             .allMatch(wheel ->
                 wheel.source().isPresent()
                     && dependency.hashes().contains(Hash.sha256(wheel.sha256())));
   }
 
-  private InstallableWheelFinder.Selected keep(
-      Digest key, Map<String, String> validators, InstallableWheelFinder.Selected selected) {
+  private InstallableWheelFinder.WheelSelection putEntry(
+      Digest key,
+      Map<String, String> conditionalHeaders,
+      InstallableWheelFinder.WheelSelection selection) {
     store.putValue(
         key,
         JsonMapper.shared()
-            .writeValueAsBytes(new Entry(Instant.now().getEpochSecond(), validators, selected)));
-    return selected;
+            .writeValueAsBytes(
+                new CacheEntry(Instant.now().getEpochSecond(), conditionalHeaders, selection)));
+    return selection;
   }
 
   /// A release that was withdrawn must not pass again when the index is down.
-  private void forget(Digest key) {
+  private void invalidate(Digest key) {
     store.putValue(key, new byte[0]);
   }
 
   /// Says how old the answers are that the index could not confirm.
-  Optional<ProgressEvent> warning() {
-    return unconfirmed.values().stream()
+  Optional<ProgressEvent> createStaleCacheWarning() {
+    return staleEpochDayByRelease.values().stream()
         .min(Comparator.naturalOrder())
-        .map(day ->
+        .map(epochDay ->
             new ProgressEvent.Warning(
                 "the index did not answer for %s, such as %s; using its answer of %s, which is %s old"
                     .formatted(
-                        ProblemFormatter.pluralize(unconfirmed.size(), "package"),
-                        unconfirmed.keySet().iterator().next(),
-                        LocalDate.ofEpochDay(day),
-                        ProblemFormatter.pluralize(today() - day, "day"))));
+                        ProblemFormatter.pluralize(staleEpochDayByRelease.size(), "package"),
+                        staleEpochDayByRelease.keySet().iterator().next(),
+                        LocalDate.ofEpochDay(epochDay),
+                        ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day"))));
   }
 
-  private static long today() {
+  private static long currentEpochDay() {
     return LocalDate.now(ZoneOffset.UTC).toEpochDay();
   }
 }

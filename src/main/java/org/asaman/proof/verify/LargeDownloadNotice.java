@@ -13,45 +13,50 @@ import org.asaman.proof.input.WheelToVerify;
 
 /// Says how much a run will download, if that is much.
 final class LargeDownloadNotice {
-  private static final long MEGABYTE = 1_000_000;
-  private static final long MANY_BYTES = 100 * MEGABYTE;
-  private static final int MANY_FILES = 200;
+  private static final long BYTES_PER_MEGABYTE = 1_000_000;
+  private static final long NOTICE_THRESHOLD_BYTES = 100 * BYTES_PER_MEGABYTE;
+  private static final int NOTICE_THRESHOLD_FILES = 200;
 
   private LargeDownloadNotice() {}
 
-  static Optional<ProgressEvent> of(
-      List<List<WheelToVerify>> releases, PublishedDistributionFetcher hosted)
+  static Optional<ProgressEvent> forWheels(
+      List<List<WheelToVerify>> wheelsByRelease, PublishedDistributionFetcher fetcher)
       throws InterruptedException {
     List<List<DistributionFile>> files =
         ParallelTasks.mapIo(
-            releases,
-            wheels -> wheels.stream().flatMap(wheel -> files(wheel, hosted)).distinct().toList());
-    return of(
+            wheelsByRelease,
+            wheels ->
+                wheels.stream()
+                    .flatMap(wheel -> listRequiredDownloads(wheel, fetcher))
+                    .distinct()
+                    .toList());
+    return forFileSizes(
         files.stream()
             .flatMap(List::stream)
-            .filter(file -> file.sha256().flatMap(hosted.store()::findBySha256).isEmpty())
+            .filter(file -> file.sha256().flatMap(fetcher.store()::findBySha256).isEmpty())
             .map(DistributionFile::size)
             .toList());
   }
 
-  static Optional<ProgressEvent> of(List<OptionalLong> sizes) {
-    long bytes = sizes.stream().mapToLong(size -> size.orElse(0)).sum();
-    long unstated = sizes.stream().filter(OptionalLong::isEmpty).count();
-    if (bytes < MANY_BYTES && sizes.size() < MANY_FILES) {
+  static Optional<ProgressEvent> forFileSizes(List<OptionalLong> sizes) {
+    long totalBytes = sizes.stream().mapToLong(size -> size.orElse(0)).sum();
+    long unknownSizeCount = sizes.stream().filter(OptionalLong::isEmpty).count();
+    if (totalBytes < NOTICE_THRESHOLD_BYTES && sizes.size() < NOTICE_THRESHOLD_FILES) {
       return Optional.empty();
     }
-    String size =
-        unstated == sizes.size()
+    String sizeDescription =
+        unknownSizeCount == sizes.size()
             ? "the index states no sizes"
-            : (unstated > 0 ? "at least " : "") + bytes / MEGABYTE + " MB";
+            : (unknownSizeCount > 0 ? "at least " : "") + totalBytes / BYTES_PER_MEGABYTE + " MB";
     return Optional.of(
-        new ProgressEvent.Note("files to download: " + sizes.size() + " (" + size + ")"));
+        new ProgressEvent.Note(
+            "files to download: " + sizes.size() + " (" + sizeDescription + ")"));
   }
 
-  private static Stream<DistributionFile> files(
-      WheelToVerify wheel, PublishedDistributionFetcher hosted) {
+  private static Stream<DistributionFile> listRequiredDownloads(
+      WheelToVerify wheel, PublishedDistributionFetcher fetcher) {
     try {
-      PublishedDistributionFetcher.Files files = hosted.find(wheel);
+      PublishedDistributionFetcher.WheelAndSdist files = fetcher.findWheelAndSdist(wheel);
       return Stream.concat(
           Stream.of(files.sdist()),
           files.wheel().filter(_ -> wheel instanceof WheelToVerify.Published).stream());

@@ -23,99 +23,112 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 
 /// A published wheel of a synced project. The application's lock says which wheel and which sdist
 /// count.
-record LockedWheelVerificationPlanner(SyncedWheelsToVerify.Published wheel) {
+record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
 
-  /// @param withCommit whether a wheel without an sdist is compared with its repository
-  ReleaseVerificationPlan plan(InstallableWheelFinder selector, boolean withCommit) {
-    RequirementLine line = wheel.line();
-    List<Hash> permitted = line.hashesOf(wheel.name().fileName());
-    boolean pinned = !line.hashes().isEmpty() || !line.files().isEmpty();
-    if (pinned && !FileHasher.matchesAny(wheel.file(), permitted)) {
-      return refused("has no hash of " + line.origin());
+  /// @param checksRepository whether a wheel without an sdist is compared with its repository
+  ReleaseVerificationPlan createPlan(InstallableWheelFinder wheelFinder, boolean checksRepository) {
+    RequirementLine requirement = wheel.line();
+    List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());
+    boolean isPinnedByHash = !requirement.hashes().isEmpty() || !requirement.files().isEmpty();
+    if (isPinnedByHash && !FileHasher.matchesAny(wheel.file(), allowedHashes)) {
+      return createRejectionPlan("has no hash of " + requirement.origin());
     }
-    if (!pinned && line.target() instanceof RequirementTarget.ArchivePath own) {
-      pinned = FileHasher.matchesAny(own.path(), List.of(Hash.sha256(wheel.sha256())));
+    if (!isPinnedByHash
+        && requirement.target() instanceof RequirementTarget.ArchivePath localArchive) {
+      isPinnedByHash =
+          FileHasher.matchesAny(localArchive.path(), List.of(Hash.sha256(wheel.sha256())));
     }
-    boolean ofIndex = line.target() instanceof RequirementTarget.Named;
-    if (wheel.stated() && pinned && line.listsOnlyWheels() && !(withCommit && ofIndex)) {
-      return byHash();
+    boolean isFromIndex = requirement.target() instanceof RequirementTarget.Named;
+    if (wheel.isNamedInSettings()
+        && isPinnedByHash
+        && requirement.listsOnlyWheels()
+        && !(checksRepository && isFromIndex)) {
+      return createHashOnlyPlan();
     }
-    if (!ofIndex) {
-      return pinned
-          ? ReleaseVerificationPlan.of(WheelToVerify.OnDisk.of(wheel.file()))
-          : refused("is not pinned by a hash in " + line.origin());
+    if (!isFromIndex) {
+      return isPinnedByHash
+          ? ReleaseVerificationPlan.forWheel(WheelToVerify.OnDisk.of(wheel.file()))
+          : createRejectionPlan("is not pinned by a hash in " + requirement.origin());
     }
     List<Hash> hashes =
-        Stream.concat(line.hashes().stream(), line.files().stream().map(LockedFile::hash))
+        Stream.concat(
+                requirement.hashes().stream(), requirement.files().stream().map(LockedFile::hash))
             .distinct()
             .toList();
     DependencyToVerify dependency =
         new DependencyToVerify(
-            wheel.name().release(), hashes, line.files(), Optional.of(line.origin()), line.index());
+            wheel.name().release(),
+            hashes,
+            requirement.files(),
+            Optional.of(requirement.origin()),
+            requirement.index());
     try {
-      return plan(dependency, selector.select(dependency), withCommit);
+      return createPlan(dependency, wheelFinder.select(dependency), checksRepository);
     } catch (AsamanException e) {
-      return settled(
-          VerificationErrorClassification.of(e.problem())
-              .resultOf(dependency.release(), ProblemFormatter.lines(e.problem())));
+      return createPlanWithResult(
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(dependency.release(), ProblemFormatter.lines(e.problem())));
     }
   }
 
-  private ReleaseVerificationPlan plan(
-      DependencyToVerify dependency, InstallableWheelFinder.Selected selected, boolean withCommit) {
-    Optional<WheelToVerify.Published> listed =
-        selected.wheels().stream()
-            .filter(one ->
-                one.filename().equals(wheel.name().fileName())
-                    && one.sha256().equals(wheel.sha256()))
+  private ReleaseVerificationPlan createPlan(
+      DependencyToVerify dependency,
+      InstallableWheelFinder.WheelSelection selection,
+      boolean checksRepository) {
+    Optional<WheelToVerify.Published> indexWheel =
+        selection.wheels().stream()
+            .filter(candidate ->
+                candidate.filename().equals(wheel.name().fileName())
+                    && candidate.sha256().equals(wheel.sha256()))
             .findFirst();
-    if (listed.isEmpty()) {
-      return refused("is not a wheel of your index");
+    if (indexWheel.isEmpty()) {
+      return createRejectionPlan("is not a wheel of your index");
     }
-    Optional<String> source = listed.get().source();
+    Optional<String> sdistSha256 = indexWheel.get().source();
     // A hash without a name may be that of an sdist which the index has dropped.
-    boolean lost =
-        source.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
-            && selected.missing().stream()
+    boolean isLockedSdistMissing =
+        sdistSha256.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
+            && selection.missing().stream()
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
-    if (lost) {
-      return refused(
+    if (isLockedSdistMissing) {
+      return createRejectionPlan(
           "cannot be compared: your index lacks the source distribution of "
               + wheel.line().origin());
     }
-    return source.isEmpty() && wheel.stated() && !withCommit
-        ? byHash()
+    return sdistSha256.isEmpty() && wheel.isNamedInSettings() && !checksRepository
+        ? createHashOnlyPlan()
         : new ReleaseVerificationPlan(
             dependency,
-            List.of(listed.get()),
+            List.of(indexWheel.get()),
             Optional.empty(),
             List.of(),
             List.of(),
-            selected.yanked());
+            selection.yanked());
   }
 
-  private ReleaseVerificationPlan byHash() {
-    return settled(
+  private ReleaseVerificationPlan createHashOnlyPlan() {
+    return createPlanWithResult(
         WheelVerificationResult.unknown(
-                artifact(), "has no source distribution; your settings take it by its hash")
-            .with(
-                LocalRebuildSummary.NONE.with(
-                    UsedRebuildInputs.ofPublished(
-                        UsedRebuildInputs.Kind.HASH_ONLY, Optional.empty()))));
+                wheelId(), "has no source distribution; your settings take it by its hash")
+            .withLocalRebuild(
+                LocalRebuildSummary.NONE.withInputs(
+                    UsedRebuildInputs.forPublishedWheel(
+                        UsedRebuildInputs.LockCoverage.HASH_ONLY, Optional.empty()))));
   }
 
-  private ReleaseVerificationPlan refused(String why) {
-    return settled(
-        WheelVerificationResult.notInPlan(
-            artifact(),
-            wheel.file() + " " + why + "; check your lock and your index, and run asaman sync"));
+  private ReleaseVerificationPlan createRejectionPlan(String reason) {
+    return createPlanWithResult(
+        WheelVerificationResult.ofSyncOutputMismatch(
+            wheelId(),
+            wheel.file() + " " + reason + "; check your lock and your index, and run asaman sync"));
   }
 
-  private ReleaseVerificationPlan settled(WheelVerificationResult result) {
-    return ReleaseVerificationPlan.settledBy(DependencyToVerify.of(wheel.name().release()), result);
+  private ReleaseVerificationPlan createPlanWithResult(WheelVerificationResult result) {
+    return ReleaseVerificationPlan.forKnownResult(
+        DependencyToVerify.of(wheel.name().release()), result);
   }
 
-  private DistributionFileId artifact() {
+  private DistributionFileId wheelId() {
     return DistributionFileId.of(wheel.name(), wheel.sha256());
   }
 }

@@ -26,99 +26,109 @@ import org.asaman.proof.tree.WheelFileTree;
 /// The user chose that wheel to avoid compiling it, and so trusts its machine code. Its Python code
 /// must still be that of its sdist.
 ///
-/// @param files the extension modules, programs and bundled libraries, by their paths in the wheel
-record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> files) {
-  private static final Set<FindingType> ADDITIONS =
+/// @param binaryPaths the extension modules, programs and bundled libraries, by their paths in the
+///   wheel
+record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPaths) {
+  private static final Set<FindingType> ADDED_FILE_FINDING_TYPES =
       Set.of(
           FindingType.ADDED_FILE, FindingType.MISPLACED_FILE, FindingType.UNEXPECTED_MACHINE_CODE);
-  private static final Pattern PACKAGE_FOLDER =
+  private static final Pattern PACKAGE_DIRECTORY_PATTERN =
       Pattern.compile("([^/]+\\.data/(pure|plat)lib/)?\\w+/");
-  private static final Pattern LIBRARY = Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
+  private static final Pattern NATIVE_LIBRARY_PATTERN =
+      Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
 
   /// The modules that the `.pth` files of virtualenv, uv and setuptools import at every start.
-  private static final Pattern STARTUP_MODULE =
+  private static final Pattern STARTUP_MODULE_PATTERN =
       Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
 
   /// Returns empty for a wheel whose rebuild needs no compiler, and for one that only asaman's lock
   /// chooses.
-  static Optional<OnlyBinaryMachineCodeExemption> in(SyncedWheelsToVerify.Published wheel) {
-    if (!wheel.stated() || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
+  static Optional<OnlyBinaryMachineCodeExemption> forWheel(
+      SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
+    if (!wheel.isNamedInSettings()
+        || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return Optional.empty();
     }
     try (WheelFileTree tree = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-      Set<String> files =
+      Set<String> binaryPaths =
           tree.paths().stream()
               .filter(path -> DeclaredMachineCodeRule.isMachineCode(tree, path))
               .collect(Collectors.toSet());
-      return files.isEmpty()
+      return binaryPaths.isEmpty()
           ? Optional.empty()
-          : Optional.of(new OnlyBinaryMachineCodeExemption(wheel.name().name(), files));
+          : Optional.of(new OnlyBinaryMachineCodeExemption(wheel.name().name(), binaryPaths));
     } catch (AsamanException _) {
       return Optional.empty(); // The comparison reports a damaged wheel.
     }
   }
 
   /// Turns the findings that only a compilation could explain into notes.
-  WheelVerificationResult excuse(WheelVerificationResult result) {
-    if (!(result.outcome() instanceof QuickCheckResult screening)) {
+  WheelVerificationResult downgradeBuildOutputFindings(WheelVerificationResult result) {
+    if (!(result.wheelComparison() instanceof QuickCheckResult quickCheck)) {
       return result;
     }
-    Set<String> packages =
-        screening.origins().stream()
-            .filter(origin ->
-                origin.kind() == WheelMemberSource.Kind.COPIED
-                    || origin.kind() == WheelMemberSource.Kind.MACHINE_CODE)
-            .map(origin -> packageFolder(origin.path()))
-            .filter(folder -> !folder.isEmpty())
+    Set<String> packageDirectories =
+        quickCheck.memberSources().stream()
+            .filter(memberSource ->
+                memberSource.kind() == WheelMemberSource.Kind.COPIED
+                    || memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE)
+            .map(memberSource -> findPackageDirectory(memberSource.path()))
+            .filter(directory -> !directory.isEmpty())
             .collect(Collectors.toSet());
     List<VerificationFinding> findings =
-        screening.findings().stream()
-            .map(finding -> isBuildOutput(finding, packages) ? finding.asNote() : finding)
+        quickCheck.findings().stream()
+            .map(finding -> isBuildOutput(finding, packageDirectories) ? finding.asNote() : finding)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
-    QuickCheckResult excused =
+    QuickCheckResult updatedQuickCheck =
         new QuickCheckResult(
-            findings, screening.origins(), true, screening.openPlan(), screening.buildHook());
-    return result.with(excused).withScreening(Optional.of(excused));
+            findings,
+            quickCheck.memberSources(),
+            true,
+            quickCheck.hasDynamicFileList(),
+            quickCheck.buildHook());
+    return result
+        .withWheelComparison(updatedQuickCheck)
+        .withQuickCheck(Optional.of(updatedQuickCheck));
   }
 
   /// Whether a file is machine code, or data that a compilation writes beside it, such as a header
   /// of Cython. It must not replace a script, or lie in the folder of another project's package.
-  private boolean isBuildOutput(VerificationFinding finding, Set<String> packages) {
-    String path = finding.member();
-    boolean isAdded = ADDITIONS.contains(finding.rule());
-    if ((!isAdded && finding.rule() != FindingType.CHANGED_FILE)
-        || FileExecutionRisk.mayRunAtStart(path)) {
+  private boolean isBuildOutput(VerificationFinding finding, Set<String> packageDirectories) {
+    String path = finding.path();
+    boolean isAdded = ADDED_FILE_FINDING_TYPES.contains(finding.type());
+    if ((!isAdded && finding.type() != FindingType.CHANGED_FILE)
+        || FileExecutionRisk.mayRunAtPythonStartup(path)) {
       return false;
     }
-    boolean isInPackage = packages.contains(packageFolder(path));
-    if (files.contains(path)) {
+    boolean isInPackage = packageDirectories.contains(findPackageDirectory(path));
+    if (binaryPaths.contains(path)) {
       // auditwheel and strip change a library that the sdist already contains.
-      return (isAdded || LIBRARY.matcher(path).matches())
-          && (isInPackage || isBesidePackage(path, packages));
+      return (isAdded || NATIVE_LIBRARY_PATTERN.matcher(path).matches())
+          && (isInPackage || isProjectBinaryOutsidePackages(path, packageDirectories));
     }
     return isInPackage
-        && finding.role() == FileExecutionRisk.DATA
-        && (isAdded || NeverLoadedFileDetector.isForDevelopers(path));
+        && finding.executionRisk() == FileExecutionRisk.DATA
+        && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
   }
 
   /// Whether a file outside the wheel's packages belongs to its project: a bundled library, a
   /// program or module with the project's name, or a private module such as `_cffi_backend`.
-  private boolean isBesidePackage(String path, Set<String> packages) {
-    String name = ArchiveMemberPaths.topName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
+  private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
+    String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
     if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
-      return hasProjectName || packages.contains(name + "/");
+      return hasProjectName || packageDirectories.contains(name + "/");
     }
     boolean isPrivate = name.startsWith("_") || name.endsWith("__mypyc");
     return !path.contains("/")
         && (hasProjectName || isPrivate)
-        && !STARTUP_MODULE.matcher(name).matches();
+        && !STARTUP_MODULE_PATTERN.matcher(name).matches();
   }
 
   /// Returns the folder of the top-level package that contains this file, or an empty string.
-  private static String packageFolder(String path) {
-    Matcher folder = PACKAGE_FOLDER.matcher(path);
-    return folder.lookingAt() ? folder.group() : "";
+  private static String findPackageDirectory(String path) {
+    Matcher matcher = PACKAGE_DIRECTORY_PATTERN.matcher(path);
+    return matcher.lookingAt() ? matcher.group() : "";
   }
 }

@@ -14,69 +14,76 @@ import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.UsedRebuildInputs;
-import org.asaman.proof.verify.WheelVerificationPipeline.Depth;
+import org.asaman.proof.verify.WheelVerificationPipeline.CheckMode;
 
 /// Chooses how deeply `verify wheels` checks each published wheel that `only-binary` takes, and
 /// completes its result.
 final class OnlyBinaryWheelCheckSelector {
-  private final Set<String> packages = new HashSet<>();
-  private final Map<String, Depth> depthByFile = new HashMap<>();
-  private final Map<String, OnlyBinaryMachineCodeExemption> machineCodeByFile = new HashMap<>();
+  private final Set<String> packageNames = new HashSet<>();
+  private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
+  private final Map<String, OnlyBinaryMachineCodeExemption> exemptionsByFileName = new HashMap<>();
 
-  OnlyBinaryWheelCheckSelector(List<SyncedWheelsToVerify.Published> wheels, VerifyOptions options) {
-    for (SyncedWheelsToVerify.Published wheel : wheels) {
+  OnlyBinaryWheelCheckSelector(
+      List<SyncedWheelsToVerify.OnlyBinaryWheel> wheels, VerifyOptions options) {
+    for (SyncedWheelsToVerify.OnlyBinaryWheel wheel : wheels) {
       String fileName = wheel.name().fileName();
-      Optional<OnlyBinaryMachineCodeExemption> code =
-          options.compilesPublishedWheels()
+      Optional<OnlyBinaryMachineCodeExemption> exemption =
+          options.compilesOnlyBinaryPackages()
               ? Optional.empty()
-              : OnlyBinaryMachineCodeExemption.in(wheel);
-      code.ifPresent(files -> machineCodeByFile.put(fileName, files));
-      depthByFile.put(
+              : OnlyBinaryMachineCodeExemption.forWheel(wheel);
+      exemption.ifPresent(wheelExemption -> exemptionsByFileName.put(fileName, wheelExemption));
+      checkModeByFileName.put(
           fileName,
-          code.isPresent() ? Depth.SCREEN_ONLY : wheel.rebuilds() ? Depth.REBUILD : Depth.SCREEN);
-      packages.add(wheel.name().name().value());
+          exemption.isPresent()
+              ? CheckMode.SCREEN_ONLY
+              : wheel.canRebuild() ? CheckMode.REBUILD : CheckMode.SCREEN);
+      packageNames.add(wheel.name().name().value());
     }
   }
 
-  boolean rebuildsAny() {
-    return depthByFile.containsValue(Depth.REBUILD);
+  boolean needsAnyRebuild() {
+    return checkModeByFileName.containsValue(CheckMode.REBUILD);
   }
 
-  Depth depth(WheelToVerify wheel) {
+  CheckMode selectCheckMode(WheelToVerify wheel) {
     return wheel instanceof WheelToVerify.Published published
-        ? depthByFile.getOrDefault(published.filename(), Depth.REBUILD)
-        : Depth.REBUILD;
+        ? checkModeByFileName.getOrDefault(published.filename(), CheckMode.REBUILD)
+        : CheckMode.REBUILD;
   }
 
   /// Turns the findings in a wheel's machine code into notes, if this run does not compile it.
-  WheelVerificationResult excuseMachineCode(WheelVerificationResult screened) {
-    return Optional.ofNullable(machineCodeByFile.get(screened.artifact().filename()))
-        .map(code -> code.excuse(screened))
-        .orElse(screened);
+  WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
+    return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
+        .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
+        .orElse(quickCheckResult);
   }
 
   /// Marks the result of a published wheel, so that the summary counts it apart, and evidence finds
   /// its sdist.
-  WheelVerificationResult mark(
+  WheelVerificationResult markIfPublished(
       WheelVerificationResult result,
       List<ReleaseVerificationPlan> plans,
-      PublishedDistributionFetcher index) {
-    if (!packages.contains(result.artifact().project()) || result.attempt().inputs().isPresent()) {
+      PublishedDistributionFetcher fetcher) {
+    if (!packageNames.contains(result.artifact().normalizedName())
+        || result.localRebuild().inputs().isPresent()) {
       return result;
     }
     String fileName = result.artifact().filename();
-    Optional<RebuildRecipe.ListedFile> sdist =
+    Optional<RebuildRecipe.PublishedFile> sdist =
         plans.stream()
             .flatMap(plan -> plan.wheels().stream())
             .filter(wheel ->
                 wheel instanceof WheelToVerify.Published published
                     && published.filename().equals(fileName))
             .findFirst()
-            .flatMap(wheel -> ExceptionTranslator.tryGet(() -> index.find(wheel).sdist()))
-            .flatMap(SbomWheelWithBuildInputs::listed);
-    return result.with(
+            .flatMap(
+                wheel -> ExceptionTranslator.tryGet(() -> fetcher.findWheelAndSdist(wheel).sdist()))
+            .flatMap(SbomWheelWithBuildInputs::describeSdist);
+    return result.withLocalRebuild(
         result
-            .attempt()
-            .with(UsedRebuildInputs.ofPublished(UsedRebuildInputs.Kind.PUBLISHED, sdist)));
+            .localRebuild()
+            .withInputs(
+                UsedRebuildInputs.forPublishedWheel(
+                    UsedRebuildInputs.LockCoverage.PUBLISHED, sdist)));
   }
 }

@@ -26,104 +26,112 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
 /// Shows a file that changed since it was accepted as its difference from the accepted one.
 record PreviouslyAcceptedFileComparer(
-    PublishedDistributionFetcher hosted, VerificationPolicy policy) {
-  private static final int MAX_FILES = 50;
+    PublishedDistributionFetcher fetcher, VerificationPolicy policy) {
+  private static final int MAX_COMPARED_FILES = 50;
 
-  WheelVerificationResult applyTo(WheelVerificationResult wheel) {
-    String name = wheel.artifact().project();
-    Map<String, List<AcceptedFinding>> byPath =
+  WheelVerificationResult applyTo(WheelVerificationResult result) {
+    String projectName = result.artifact().normalizedName();
+    Map<String, List<AcceptedFinding>> acceptedFindingsByPath =
         policy.config().acceptedFindings().stream()
-            .filter(one ->
-                one.name().value().equals(name) && one.subject() instanceof AcceptedFinding.File)
+            .filter(acceptedFinding ->
+                acceptedFinding.name().value().equals(projectName)
+                    && acceptedFinding.subject() instanceof AcceptedFinding.File)
             .collect(Collectors.groupingBy(AcceptedFinding::describeSubject));
-    if (byPath.isEmpty()) {
-      return wheel;
+    if (acceptedFindingsByPath.isEmpty()) {
+      return result;
     }
-    Map<VerificationFinding, VerificationFinding> shown = new HashMap<>();
+    Map<VerificationFinding, VerificationFinding> replacements = new HashMap<>();
     Map<String, Optional<ReleaseFilesWithGitBlobIds>> archives = new HashMap<>();
-    Function<String, Optional<FileTree>> open =
+    Function<String, Optional<FileTree>> openArchive =
         filename ->
             archives
-                .computeIfAbsent(filename, _ -> fetch(ProjectName.of(name), filename))
+                .computeIfAbsent(filename, _ -> fetchArchive(ProjectName.of(projectName), filename))
                 .map(ReleaseFilesWithGitBlobIds::files);
     try {
-      for (PolicyViolation objection :
-          AcceptedFindingsUpdatePlanner.open(List.of(policy.decide(wheel)))) {
-        if (objection.subject() instanceof AcceptedFinding.File now && shown.size() < MAX_FILES) {
-          VerificationFinding finding = objection.finding().orElseThrow();
-          byPath.getOrDefault(now.path(), List.of()).stream()
-              .filter(old ->
-                  old.check().appliesTo(objection.check())
-                      && old.check() != AcceptedFinding.Check.UPDATE)
-              .flatMap(old ->
-                  compare(
+      for (PolicyViolation violation :
+          AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+              List.of(policy.evaluate(result)))) {
+        if (violation.subject() instanceof AcceptedFinding.File currentFile
+            && replacements.size() < MAX_COMPARED_FILES) {
+          VerificationFinding finding = violation.finding().orElseThrow();
+          acceptedFindingsByPath.getOrDefault(currentFile.path(), List.of()).stream()
+              .filter(acceptedFinding ->
+                  acceptedFinding.check().appliesTo(violation.check())
+                      && acceptedFinding.check() != AcceptedFinding.Check.UPDATE)
+              .flatMap(acceptedFinding ->
+                  diffAgainstAcceptedFile(
                       finding,
-                      now,
-                      (AcceptedFinding.File) old.subject(),
-                      () -> open.apply(objection.seenIn()),
-                      () -> open.apply(old.seenIn()))
+                      currentFile,
+                      (AcceptedFinding.File) acceptedFinding.subject(),
+                      () -> openArchive.apply(violation.distributionFilename()),
+                      () -> openArchive.apply(acceptedFinding.seenIn()))
                       .stream())
               .min(
-                  Comparator.comparingInt(
-                      one -> VerificationFinding.lines(one.differences()).size()))
-              .ifPresent(one -> shown.put(finding, one));
+                  Comparator.comparingInt(replacement ->
+                      VerificationFinding.toDiffLines(replacement.differences()).size()))
+              .ifPresent(replacement -> replacements.put(finding, replacement));
         }
       }
     } finally {
       archives.values().forEach(archive -> archive.ifPresent(ReleaseFilesWithGitBlobIds::close));
     }
-    return wheel.withFindings(
-        all -> all.stream().map(one -> shown.getOrDefault(one, one)).toList());
+    return result.mapFindings(findings ->
+        findings.stream()
+            .map(originalFinding -> replacements.getOrDefault(originalFinding, originalFinding))
+            .toList());
   }
 
   /// Empty if either text is unavailable. The finding then stays unchanged.
-  private static Optional<VerificationFinding> compare(
+  private static Optional<VerificationFinding> diffAgainstAcceptedFile(
       VerificationFinding finding,
-      AcceptedFinding.File now,
-      AcceptedFinding.File accepted,
-      Supplier<Optional<FileTree>> today,
-      Supplier<Optional<FileTree>> earlier) {
+      AcceptedFinding.File currentFile,
+      AcceptedFinding.File acceptedFile,
+      Supplier<Optional<FileTree>> currentArchive,
+      Supplier<Optional<FileTree>> acceptedArchive) {
     // Where the source changed too, the difference from it says more.
-    if (!now.source().equals(accepted.source())
-        || finding.rule() == FindingType.BUNDLED_LIBRARY
-        || finding.rule() == FindingType.NOT_CHECKED) {
+    if (!currentFile.source().equals(acceptedFile.source())
+        || finding.type() == FindingType.BUNDLED_LIBRARY
+        || finding.type() == FindingType.NOT_CHECKED) {
       return Optional.empty();
     }
-    return today
+    return currentArchive
         .get()
-        .flatMap(tree -> text(tree, now))
-        .flatMap(text ->
-            earlier
+        .flatMap(tree -> readMatchingFile(tree, currentFile))
+        .flatMap(currentContent ->
+            acceptedArchive
                 .get()
-                .flatMap(tree -> text(tree, accepted))
-                .map(old ->
+                .flatMap(tree -> readMatchingFile(tree, acceptedFile))
+                .map(acceptedContent ->
                     finding
-                        .as(FindingType.CHANGED_SINCE_ACCEPTED)
-                        .naming(FindingCollector.addedLine(text, old))
-                        .showingOnly(
-                            TextLineComparer.ignoringLineEnds(finding.member(), text, old))))
-        .filter(changed -> !changed.differences().isEmpty());
+                        .withType(FindingType.CHANGED_SINCE_ACCEPTED)
+                        .withHeadlineDetail(
+                            FindingCollector.describeFirstAddedLine(
+                                currentContent, acceptedContent))
+                        .withOnlyDifferences(
+                            TextLineComparer.compareIgnoringLineEndings(
+                                finding.path(), currentContent, acceptedContent))))
+        .filter(updatedFinding -> !updatedFinding.differences().isEmpty());
   }
 
-  private static Optional<byte[]> text(FileTree tree, AcceptedFinding.File file) {
-    String name = ArchiveMemberPaths.name(file.path());
+  private static Optional<byte[]> readMatchingFile(FileTree tree, AcceptedFinding.File file) {
+    String fileName = ArchiveMemberPaths.fileName(file.path());
     return tree.paths().stream()
         .filter(path ->
-            ArchiveMemberPaths.name(path).equals(name)
+            ArchiveMemberPaths.fileName(path).equals(fileName)
                 && tree.fingerprint(path).sha256().equals(file.sha256()))
         .findFirst()
-        .flatMap(tree::content);
+        .flatMap(tree::readBytes);
   }
 
-  private Optional<ReleaseFilesWithGitBlobIds> fetch(ProjectName project, String filename) {
+  private Optional<ReleaseFilesWithGitBlobIds> fetchArchive(ProjectName project, String filename) {
     return ExceptionTranslator.tryFind(() ->
-        hosted.index().listFilesUnfiltered(project).stream()
+        fetcher.index().listFilesUnfiltered(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()
             .map(file ->
                 ReleaseFilesWithGitBlobIds.read(
                     filename,
-                    hosted.store().verifiedPath(hosted.fetch(project, file)),
-                    hosted.store())));
+                    fetcher.store().verifiedPath(fetcher.download(project, file)),
+                    fetcher.store())));
   }
 }

@@ -38,67 +38,76 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// Verifies the published wheels of one run: selects them, then checks each release.
 final class PublishedWheelVerificationRunner {
-  private static final int COMPARISONS_AT_ONCE = 2;
+  private static final int MAX_CONCURRENT_COMPARISONS = 2;
 
   private final VerifyTargets targets;
   private final VerifyOptions options;
-  private final InstallableWheelFinder selector;
+  private final InstallableWheelFinder wheelFinder;
   private final ProgressListener listener;
   private final PythonInterpreter python;
-  private final PublishedDistributionFetcher hosted;
-  private final InstallableWheelListCache selections;
-  private final WheelVerificationPipeline checks;
-  private final List<VerificationCoverage.LeftOut> leftOut = new ArrayList<>();
+  private final PublishedDistributionFetcher fetcher;
+  private final InstallableWheelListCache wheelListCache;
+  private final WheelVerificationPipeline pipeline;
+  private final List<VerificationCoverage.SkippedItem> skippedItems = new ArrayList<>();
 
   PublishedWheelVerificationRunner(
       VerifyTargets targets,
-      WheelBuildService.RebuildSession builds,
-      WheelVerificationPipeline checks,
+      WheelBuildService.RebuildSession session,
+      WheelVerificationPipeline pipeline,
       VerifyOptions options,
       ProgressListener listener) {
     this.targets = targets;
     this.options = options;
     this.listener = listener;
-    this.checks = checks;
-    this.python = interpreter(builds, targets.environments());
-    this.hosted = checks.index();
-    this.selector =
+    this.pipeline = pipeline;
+    this.python = selectTargetInterpreter(session, targets.environments());
+    this.fetcher = pipeline.fetcher();
+    this.wheelFinder =
         new InstallableWheelFinder(
-            hosted.store(), hosted.index(), python, options.kind(), options.allPlatforms());
-    this.selections =
+            fetcher.store(),
+            fetcher.index(),
+            python,
+            options.wheelKind(),
+            options.checksAllPlatforms());
+    this.wheelListCache =
         new InstallableWheelListCache(
-            selector,
+            wheelFinder,
             List.of(
-                    options.program(),
+                    options.asamanVersion(),
                     python.fingerprint(),
                     python.libc(),
-                    options.allPlatforms(),
-                    options.kind(),
-                    hosted.index().describeLocations())
+                    options.checksAllPlatforms(),
+                    options.wheelKind(),
+                    fetcher.index().describeLocations())
                 .toString());
   }
 
-  /// @param basePython finds the Python that an environment runs on
-  List<WheelVerificationResult> run(Function<VirtualEnvironment, VenvBaseInterpreter> basePython)
+  /// @param findBaseInterpreter finds the Python that an environment runs on
+  List<WheelVerificationResult> run(
+      Function<VirtualEnvironment, VenvBaseInterpreter> findBaseInterpreter)
       throws InterruptedException {
-    int releases =
+    int releaseCount =
         targets.dependencies().size()
-            + targets.originals().size()
-            + targets.environments().stream().mapToInt(one -> one.fromIndex().size()).sum();
-    listener.onEvent(new ProgressEvent.WorkPlanned(releases));
+            + targets.wheelsAndRecipes().size()
+            + targets.environments().stream()
+                .mapToInt(venv -> venv.releasesFromIndex().size())
+                .sum();
+    listener.onEvent(new ProgressEvent.WorkPlanned(releaseCount));
     // The comparison with the repository also reads earlier releases.
-    if (options.quick() && checks.sources().isEmpty()) {
-      hosted
+    if (options.isQuickCheck() && pipeline.repositoryCheckRunner().isEmpty()) {
+      fetcher
           .index()
           .filterToReleases(
               Stream.of(
                       targets.dependencies().stream().map(DependencyToVerify::release),
                       targets.dependencies().stream()
-                          .flatMap(one -> before(one.release()).stream())
+                          .flatMap(
+                              dependency -> findBaselineDependency(dependency.release()).stream())
                           .map(DependencyToVerify::release),
-                      targets.originals().stream().map(WheelToVerify::release),
-                      targets.environments().stream().flatMap(one -> one.fromIndex().stream()))
-                  .flatMap(some -> some)
+                      targets.wheelsAndRecipes().stream().map(WheelToVerify::release),
+                      targets.environments().stream()
+                          .flatMap(venv -> venv.releasesFromIndex().stream()))
+                  .flatMap(releases -> releases)
                   .toList());
     }
     List<ReleaseVerificationPlan> plans =
@@ -106,10 +115,11 @@ final class PublishedWheelVerificationRunner {
             ParallelTasks.mapIo(
                 targets.dependencies(),
                 dependency ->
-                    ReleaseVerificationPlan.of(dependency, this::select).onlyNew(targets.diff())));
-    targets.originals().forEach(wheel -> plans.add(ReleaseVerificationPlan.of(wheel)));
-    leftOut.addAll(targets.leftOut());
-    plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
+                    ReleaseVerificationPlan.forDependency(dependency, this::selectWheels)
+                        .withoutUnchangedWheels(targets.baselineDiff())));
+    targets.wheelsAndRecipes().forEach(wheel -> plans.add(ReleaseVerificationPlan.forWheel(wheel)));
+    skippedItems.addAll(targets.skippedPackages());
+    plans.forEach(plan -> skippedItems.addAll(plan.skippedItems()));
     plans.stream()
         .filter(ReleaseVerificationPlan::isEmpty)
         .forEach(plan ->
@@ -118,56 +128,66 @@ final class PublishedWheelVerificationRunner {
                     plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleaseVerificationPlan::isEmpty);
     List<WheelVerificationResult> results =
-        new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
+        new ArrayList<>(
+            addNewCapabilityFindings(plans, pipeline.run(plans, this::selectCheckMode, listener)));
     for (VirtualEnvironment environment : targets.environments()) {
-      VenvToPublishedWheelsComparer installed =
+      VenvToPublishedWheelsComparer venvComparer =
           new VenvToPublishedWheelsComparer(
-              environment, basePython.apply(environment), hosted, python, listener);
-      Map<Release, Path> seeds = new VenvSeedPackageDetector(installed).installed();
-      seeds
+              environment, findBaseInterpreter.apply(environment), fetcher, python, listener);
+      Map<Release, Path> seedWheels =
+          new VenvSeedPackageDetector(venvComparer).findUnmodifiedSeedWheels();
+      seedWheels
           .keySet()
           .forEach(seed ->
               listener.onEvent(
                   new ProgressEvent.Finished(
                       seed.displayName(), ProgressEvent.Outcome.CACHED, "came with your Python")));
-      List<ReleaseVerificationPlan> own =
+      List<ReleaseVerificationPlan> venvPlans =
           ParallelTasks.mapIo(
-              environment.fromIndex().stream().filter(one -> !seeds.containsKey(one)).toList(),
+              environment.releasesFromIndex().stream()
+                  .filter(release -> !seedWheels.containsKey(release))
+                  .toList(),
               release ->
-                  ReleaseVerificationPlan.of(
+                  ReleaseVerificationPlan.forDependency(
                       DependencyToVerify.of(release),
-                      dependency -> installed.installed(release, selections.select(dependency))));
+                      dependency ->
+                          venvComparer.selectInstalledWheel(
+                              release, wheelListCache.selectWheels(dependency))));
       results.addAll(
-          installed.check(checks.run(own, this::depth, rebuilding(listener)), seeds, leftOut::add));
+          venvComparer.verifyInstalledFiles(
+              pipeline.run(
+                  venvPlans, this::selectCheckMode, withProvisionalSuccessLabels(listener)),
+              seedWheels,
+              skippedItems::add));
     }
-    checks
-        .rebuilds()
-        .witnesses()
-        .filter(_ -> releases > 0)
-        .ifPresent(TrustedBuilderVoteCollector::warnOfUseless);
-    selections.warning().ifPresent(listener::onEvent);
+    pipeline
+        .rebuildProvider()
+        .voteCollector()
+        .filter(_ -> releaseCount > 0)
+        .ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
+    wheelListCache.createStaleCacheWarning().ifPresent(listener::onEvent);
     return results.stream()
-        .map(new PreviouslyAcceptedFileComparer(hosted, options.policy())::applyTo)
+        .map(new PreviouslyAcceptedFileComparer(fetcher, options.policy())::applyTo)
         .toList();
   }
 
-  private InstallableWheelFinder.Selected select(DependencyToVerify dependency) {
-    InstallableWheelFinder.Selected selected = selections.select(dependency);
-    return targets.resolution().noBinary().contains(dependency.release().name())
-            && selected.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
-        ? selected.withoutWheels()
-        : selected;
+  private InstallableWheelFinder.WheelSelection selectWheels(DependencyToVerify dependency) {
+    InstallableWheelFinder.WheelSelection selection = wheelListCache.selectWheels(dependency);
+    return targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name())
+            && selection.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
+        ? selection.withoutWheels()
+        : selection;
   }
 
-  private Optional<DependencyToVerify> before(Release release) {
-    return targets.diff().flatMap(diff -> diff.before(release));
+  private Optional<DependencyToVerify> findBaselineDependency(Release release) {
+    return targets.baselineDiff().flatMap(diff -> diff.findReplacedDependency(release));
   }
 
   /// Adds what each wheel of an update can do that the release before could not.
-  private List<WheelVerificationResult> withNews(
+  private List<WheelVerificationResult> addNewCapabilityFindings(
       List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
       throws InterruptedException {
-    if (targets.diff().isEmpty()) {
+    if (targets.baselineDiff().isEmpty()) {
       return results;
     }
     Map<String, WheelToVerify.Published> wheels = new HashMap<>();
@@ -179,74 +199,84 @@ final class PublishedWheelVerificationRunner {
           }
         });
     return ParallelTasks.map(
-        COMPARISONS_AT_ONCE,
+        MAX_CONCURRENT_COMPARISONS,
         results,
         result -> {
           WheelToVerify.Published wheel = wheels.get(result.artifact().sha256());
-          List<VerificationFinding> news =
+          List<VerificationFinding> newCapabilityFindings =
               wheel == null || result.isAltered()
                   ? List.of()
-                  : before(wheel.release())
-                      .map(old ->
-                          new NewRiskyBehaviorDetector(hosted)
-                              .compare(wheel, old.release(), () -> selections.select(old).wheels()))
+                  : findBaselineDependency(wheel.release())
+                      .map(baselineDependency ->
+                          new NewRiskyBehaviorDetector(fetcher)
+                              .findNewBehaviors(
+                                  wheel,
+                                  baselineDependency.release(),
+                                  () -> wheelListCache.selectWheels(baselineDependency).wheels()))
                       .orElse(List.of());
           JvmHeapTrimmer.trim();
-          return result.with(result.publication().with(result.publication().yanked(), news));
+          return result.withPublication(
+              result
+                  .publication()
+                  .withYankReasonAndCapabilities(
+                      result.publication().yankReason(), newCapabilityFindings));
         });
   }
 
   /// Complete once [#run] has returned.
-  VerificationCoverage coverage(
+  VerificationCoverage computeCoverage(
       List<InterpreterFilteredRequirements> inputs, List<WheelVerificationResult> results) {
-    return new SkippedRequirementCollector(inputs, python, hosted, listener)
-        .report(results, leftOut);
+    return new SkippedRequirementCollector(inputs, python, fetcher, listener)
+        .reportCoverage(results, skippedItems);
   }
 
-  private WheelVerificationPipeline.Depth depth(WheelToVerify wheel) {
-    boolean elsewhere =
-        options.allPlatforms()
+  private WheelVerificationPipeline.CheckMode selectCheckMode(WheelToVerify wheel) {
+    boolean isForOtherPlatform =
+        options.checksAllPlatforms()
             && wheel instanceof WheelToVerify.Published published
-            && (selector.isForOtherPlatform(published)
-                || targets.resolution().behindMarkers().contains(wheel.release()));
-    return options.quick() || elsewhere
-        ? WheelVerificationPipeline.Depth.SCREEN
-        : WheelVerificationPipeline.Depth.REBUILD;
+            && (wheelFinder.isForOtherPlatform(published)
+                || targets.resolvedInputs().otherPlatformReleases().contains(wheel.release()));
+    return options.isQuickCheck() || isForOtherPlatform
+        ? WheelVerificationPipeline.CheckMode.SCREEN
+        : WheelVerificationPipeline.CheckMode.REBUILD;
   }
 
   /// Does not call a package of an environment good before its files are compared.
-  private ProgressListener rebuilding(ProgressListener shown) {
+  private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
     return event ->
-        shown.onEvent(
+        delegate.onEvent(
             event
                         instanceof
                         ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
                     && outcome == ProgressEvent.Outcome.REPRODUCIBLE
-                ? new ProgressEvent.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
+                ? new ProgressEvent.Finished(
+                    subject, outcome, options.isQuickCheck() ? "read" : "rebuilt")
                 : event);
   }
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
-  static PythonInterpreter interpreter(
-      WheelBuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
-    List<PythonInterpreter> all =
-        builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
+  static PythonInterpreter selectTargetInterpreter(
+      WheelBuildService.RebuildSession session, List<VirtualEnvironment> environments) {
+    List<PythonInterpreter> interpreters =
+        session.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
-      return all.getFirst();
+      return interpreters.getFirst();
     }
-    VirtualEnvironment first = environments.getFirst();
+    VirtualEnvironment firstEnvironment = environments.getFirst();
     throwUsageIf(
-        environments.stream().anyMatch(other -> !other.python().equals(first.python())),
+        environments.stream()
+            .anyMatch(environment ->
+                !environment.pythonVersion().equals(firstEnvironment.pythonVersion())),
         "the virtual environments are of different Pythons",
         Hint.of("verify them one by one"));
-    return all.stream()
-        .filter(interpreter -> interpreter.name().minor().equals(first.python()))
+    return interpreters.stream()
+        .filter(interpreter -> interpreter.name().minor().equals(firstEnvironment.pythonVersion()))
         .findFirst()
         .orElseThrow(() ->
             new AsamanException(
                 new Problem.BadInterpreter(
-                    "Python " + first.python(),
-                    "is what " + first.root() + " uses, and was not found",
+                    "Python " + firstEnvironment.pythonVersion(),
+                    "is what " + firstEnvironment.root() + " uses, and was not found",
                     Hint.of("pass its path with --python"))));
   }
 }

@@ -10,8 +10,8 @@ import org.asaman.proof.model.QuickCheckResult;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Remembers comparisons without a build. They depend only on the two files and the rules.
-record QuickCheckResultCache(DiskCacheStore store, String program) {
-  private record Entry(
+record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) {
+  private record CacheEntry(
       List<VerificationFindingJson> findings,
       List<VerificationFindingJson> notes,
       boolean machineCode,
@@ -19,9 +19,9 @@ record QuickCheckResultCache(DiskCacheStore store, String program) {
       Optional<String> buildHook,
       int files,
       String origins) {
-    QuickCheckResult outcome() {
+    QuickCheckResult toResult() {
       return new QuickCheckResult(
-          VerificationFindingJson.read(List.of(findings, notes)),
+          VerificationFindingJson.toFindings(List.of(findings, notes)),
           new CompressedWheelMemberSourceList(origins, files),
           machineCode,
           openPlan,
@@ -31,29 +31,29 @@ record QuickCheckResultCache(DiskCacheStore store, String program) {
 
   Optional<QuickCheckResult> find(WheelToVerify.Published wheel) {
     return store
-        .findValue(key(wheel))
-        .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class).outcome());
+        .findValue(cacheKey(wheel))
+        .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
   }
 
   /// Returns the same outcome in less memory
-  QuickCheckResult keep(WheelToVerify.Published wheel, QuickCheckResult outcome) {
-    Entry entry =
-        new Entry(
-            VerificationFindingJson.write(outcome.withoutNotes()),
-            VerificationFindingJson.write(outcome.notes()),
-            outcome.hasMachineCode(),
-            outcome.openPlan(),
-            outcome.buildHook(),
-            outcome.origins().size(),
-            CompressedWheelMemberSourceList.pack(outcome.origins()));
-    store.putValue(key(wheel), JsonMapper.shared().writeValueAsBytes(entry));
-    return entry.outcome();
+  QuickCheckResult put(WheelToVerify.Published wheel, QuickCheckResult result) {
+    CacheEntry entry =
+        new CacheEntry(
+            VerificationFindingJson.fromFindings(result.findingsWithoutNotes()),
+            VerificationFindingJson.fromFindings(result.notes()),
+            result.hasMachineCode(),
+            result.hasDynamicFileList(),
+            result.buildHook(),
+            result.memberSources().size(),
+            CompressedWheelMemberSourceList.compress(result.memberSources()));
+    store.putValue(cacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
+    return entry.toResult();
   }
 
-  private Digest key(WheelToVerify.Published wheel) {
+  private Digest cacheKey(WheelToVerify.Published wheel) {
     return Digest.ofLines(
-        "contents by rules " + FindingType.VERSION,
-        program,
+        "contents by rules " + FindingType.RULES_VERSION,
+        asamanVersion,
         wheel.filename(),
         wheel.sha256(),
         wheel.source().orElse(""));

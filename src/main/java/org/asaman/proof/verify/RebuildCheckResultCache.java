@@ -15,74 +15,87 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// Remembers the results of rebuilds, by the wheel, its source, the rules and the conditions.
 ///
-/// @param scope those of the conditions that a run without builds knows too
-/// @param toolchain what else may decide a result that is not good
+/// @param baseSettingsKey those of the conditions that a run without builds knows too
+/// @param toolchainFingerprint what else may decide a result that is not good
 record RebuildCheckResultCache(
-    DiskCacheStore store, String conditions, String scope, Supplier<String> toolchain) {
+    DiskCacheStore store,
+    String buildSettingsKey,
+    String baseSettingsKey,
+    Supplier<String> toolchainFingerprint) {
   Optional<WheelVerificationResult> find(WheelToVerify wheel) {
-    return identity(wheel)
-        .flatMap(text -> store.findText(key(text, true)).or(() -> store.findText(key(text, false))))
-        .map(WheelVerificationResultJson::read);
+    return createWheelKey(wheel)
+        .flatMap(wheelKey ->
+            store
+                .findText(createCacheKey(wheelKey, true))
+                .or(() -> store.findText(createCacheKey(wheelKey, false))))
+        .map(WheelVerificationResultJson::deserialize);
   }
 
-  void keep(WheelToVerify wheel, WheelVerificationResult result) {
+  void put(WheelToVerify wheel, WheelVerificationResult result) {
     // A damaged download says nothing about the file with that hash.
-    if (!result.has(MismatchOrFailureCause.NO_ANSWER)
+    if (!result.hasCause(MismatchOrFailureCause.NO_ANSWER)
         && !(wheel instanceof WheelToVerify.Published && result.isAltered())) {
-      keepAsLatest(wheel, result);
-      boolean good =
-          result.result().compareTo(WheelMatchLevel.COMPILED) <= 0
-              && !result.has(MismatchOrFailureCause.NOT_PROVEN);
-      identity(wheel)
-          .ifPresent(
-              text -> store.putValue(key(text, good), WheelVerificationResultJson.write(result)));
+      putLatest(wheel, result);
+      boolean isPassing =
+          result.matchLevel().compareTo(WheelMatchLevel.COMPILED) <= 0
+              && !result.hasCause(MismatchOrFailureCause.NOT_PROVEN);
+      createWheelKey(wheel)
+          .ifPresent(wheelKey ->
+              store.putValue(
+                  createCacheKey(wheelKey, isPassing),
+                  WheelVerificationResultJson.serialize(result)));
     }
   }
 
   /// The last rebuild that could be compared, whatever Pythons and compilers it had.
-  Optional<WheelVerificationResult> latest(WheelToVerify wheel) {
-    return latestKey(wheel).flatMap(store::findText).map(WheelVerificationResultJson::read);
+  Optional<WheelVerificationResult> findLatest(WheelToVerify wheel) {
+    return latestResultKey(wheel)
+        .flatMap(store::findText)
+        .map(WheelVerificationResultJson::deserialize);
   }
 
-  void keepAsLatest(WheelToVerify wheel, WheelVerificationResult result) {
-    if (result.result() != WheelMatchLevel.UNKNOWN) {
-      latestKey(wheel)
-          .ifPresent(key -> store.putValue(key, WheelVerificationResultJson.write(result)));
+  void putLatest(WheelToVerify wheel, WheelVerificationResult result) {
+    if (result.matchLevel() != WheelMatchLevel.UNKNOWN) {
+      latestResultKey(wheel)
+          .ifPresent(key -> store.putValue(key, WheelVerificationResultJson.serialize(result)));
     }
   }
 
-  private Optional<Digest> latestKey(WheelToVerify wheel) {
-    return identity(wheel)
-        .map(text -> Digest.ofLines("latest rebuild by rules " + FindingType.VERSION, scope, text));
+  private Optional<Digest> latestResultKey(WheelToVerify wheel) {
+    return createWheelKey(wheel)
+        .map(wheelKey ->
+            Digest.ofLines(
+                "latest rebuild by rules " + FindingType.RULES_VERSION, baseSettingsKey, wheelKey));
   }
 
-  private static Optional<String> identity(WheelToVerify wheel) {
+  private static Optional<String> createWheelKey(WheelToVerify wheel) {
     return switch (wheel) {
       case WheelToVerify.Published published ->
           published
               .source()
-              .map(source ->
-                  String.join(" ", published.filename(), published.sha256(), source)
+              .map(sdistSha256 ->
+                  String.join(" ", published.filename(), published.sha256(), sdistSha256)
                       + published.lockedTime().map(time -> " " + time).orElse(""));
-      case WheelToVerify.OnDisk file ->
+      case WheelToVerify.OnDisk localWheel ->
           Optional.of(
-              file.name()
+              localWheel.name()
                   + " "
-                  + file.digest()
-                  + file.sdist()
+                  + localWheel.digest()
+                  + localWheel
+                      .sdist()
                       .flatMap(DistributionFile::sha256)
-                      .map(source -> " beside " + source)
+                      .map(sdistSha256 -> " beside " + sdistSha256)
                       .orElse(""));
       case WheelToVerify.ByRecipe _ -> Optional.empty();
     };
   }
 
   /// A good result stays. Any other is checked again the next day, or when the compilers change.
-  private Digest key(String identity, boolean good) {
+  private Digest createCacheKey(String wheelKey, boolean isPassing) {
     return Digest.ofLines(
-        "rebuild by rules " + FindingType.VERSION,
-        conditions,
-        identity,
-        good ? "" : LocalDate.now(ZoneOffset.UTC) + toolchain.get());
+        "rebuild by rules " + FindingType.RULES_VERSION,
+        buildSettingsKey,
+        wheelKey,
+        isPassing ? "" : LocalDate.now(ZoneOffset.UTC) + toolchainFingerprint.get());
   }
 }

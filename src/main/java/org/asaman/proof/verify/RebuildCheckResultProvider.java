@@ -28,101 +28,121 @@ import org.asaman.proof.model.WheelVerificationResult;
 
 /// Gets the result of a rebuild: from trusted builders, from the cache, or by building.
 record RebuildCheckResultProvider(
-    PublishedWheelRebuildVerifier reproducer,
+    PublishedWheelRebuildVerifier rebuildVerifier,
     RebuildCheckResultCache cache,
-    Optional<TrustedBuilderVoteCollector> witnesses,
-    LocalRebuildPolicy rebuild,
-    Map<WheelToVerify, Lazy<TrustedBuilderVotes>> asked) {
-  static RebuildCheckResultProvider of(
-      WheelBuildService.RebuildSession builds,
-      PublishedDistributionFetcher hosted,
+    Optional<TrustedBuilderVoteCollector> voteCollector,
+    LocalRebuildPolicy rebuildPolicy,
+    Map<WheelToVerify, Lazy<TrustedBuilderVotes>> voteCache) {
+  static RebuildCheckResultProvider create(
+      WheelBuildService.RebuildSession session,
+      PublishedDistributionFetcher fetcher,
       VerifyOptions options,
-      Optional<TrustedBuilderVoteCollector> witnesses,
+      Optional<TrustedBuilderVoteCollector> voteCollector,
       ProgressListener listener) {
-    PublishedWheelRebuilder first = builds.rebuilders().getFirst();
-    String places =
-        builds.index().describeLocations()
-            + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");
-    String conditions =
+    PublishedWheelRebuilder defaultRebuilder = session.rebuilders().getFirst();
+    String downloadLocations =
+        session.index().describeLocations()
+            + options
+                .buildRequest()
+                .settings()
+                .toolchain()
+                .mirror()
+                .map(" with "::concat)
+                .orElse("");
+    String buildSettingsKey =
         List.of(
-                    options.program(),
-                    builds.rebuilders().stream()
-                        .map(one -> one.interpreter().fingerprint())
+                    options.asamanVersion(),
+                    session.rebuilders().stream()
+                        .map(rebuilder -> rebuilder.interpreter().fingerprint())
                         .toList(),
-                    options.tries(),
-                    first.rootfs().map(RootfsDirectory::digest),
-                    places)
+                    options.maxBuildAttempts(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
                 .toString()
-            + first.requestedCutoff().map(date -> " as of " + date).orElse("");
+            + defaultRebuilder.requestedCutoff().map(date -> " as of " + date).orElse("");
     return new RebuildCheckResultProvider(
         new PublishedWheelRebuildVerifier(
-            hosted.store(),
-            hosted,
-            new RebuildInterpreterSelector(builds.rebuilders()),
-            options.tries(),
-            options.machineCode(),
+            fetcher.store(),
+            fetcher,
+            new RebuildInterpreterSelector(session.rebuilders()),
+            options.maxBuildAttempts(),
+            options.checksMachineCode(),
             listener),
         new RebuildCheckResultCache(
-            hosted.store(),
-            options.machineCode() ? conditions + " with machine code" : conditions,
-            List.of(options.program(), first.rootfs().map(RootfsDirectory::digest), places)
+            fetcher.store(),
+            options.checksMachineCode()
+                ? buildSettingsKey + " with machine code"
+                : buildSettingsKey,
+            List.of(
+                    options.asamanVersion(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
                 .toString(),
-            new Lazy<>(first::toolchainFingerprint)),
-        witnesses,
-        options.rebuild(),
+            new Lazy<>(defaultRebuilder::toolchainFingerprint)),
+        voteCollector,
+        options.rebuildPolicy(),
         new ConcurrentHashMap<>());
   }
 
-  /// @param contents the comparison without a build, which shortens the search
+  /// @param quickCheck the comparison without a build, which shortens the search
   WheelVerificationResult check(
-      WheelToVerify wheel, PerReleaseRebuildCache siblings, Optional<QuickCheckResult> contents)
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
       throws InterruptedException {
-    Optional<TrustedBuilderVotes> votes = votes(wheel);
+    Optional<TrustedBuilderVotes> votes = collectVotes(wheel);
     if (votes.isEmpty()) {
-      return rebuilt(wheel, siblings, contents);
+      return rebuildUnlessCached(wheel, releaseCache, quickCheck);
     }
-    Optional<WheelToVerify.Published> published = published(wheel);
-    if (published.isPresent() && replaceRebuild(votes.get())) {
-      return signed(published.get(), votes.get())
-          .with(
+    Optional<WheelToVerify.Published> published = findPublishedWheelWithSdist(wheel);
+    if (published.isPresent() && shouldSkipLocalRebuild(votes.get())) {
+      return createResultFromVotes(published.get(), votes.get())
+          .withPublication(
               new WheelPublicationInfo(
                   WheelPublicationInfo.Status.NOT_ASKED,
-                  reproducer.hostedWheels().publisher(published.get().name()),
+                  rebuildVerifier.fetcher().findPublisher(published.get().name()),
                   Optional.empty()));
     }
-    return rebuild == LocalRebuildPolicy.NEVER
-        ? reproducer.withoutBuilds().reproduce(wheel, siblings, Set.of())
-        : rebuilt(wheel, siblings, contents).countedWith(votes.get());
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        ? rebuildVerifier.withoutBuilds().reproduce(wheel, releaseCache, Set.of())
+        : rebuildUnlessCached(wheel, releaseCache, quickCheck).withVotesIncludingLocal(votes.get());
   }
 
   /// Whether the result comes from a search for a recipe on this machine.
-  boolean searchesHere(WheelToVerify wheel) {
+  boolean needsLocalRecipeSearch(WheelToVerify wheel) {
     return !(wheel instanceof WheelToVerify.ByRecipe)
-        && votes(wheel).filter(this::replaceRebuild).isEmpty();
+        && collectVotes(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }
 
   /// What enough trusted builders signed, or the difference that one found.
-  Optional<WheelVerificationResult> ofBuilders(WheelToVerify wheel) {
-    return votes(wheel)
+  Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
+    return collectVotes(wheel)
         .flatMap(votes ->
-            published(wheel)
-                .map(one -> signed(one, votes))
+            findPublishedWheelWithSdist(wheel)
+                .map(publishedWheel -> createResultFromVotes(publishedWheel, votes))
                 .flatMap(result ->
-                    votes.suffice() ? Optional.of(result) : objection(votes).map(result::with)));
+                    votes.reachesQuorum()
+                        ? Optional.of(result)
+                        : findReportedDifference(votes).map(result::withWheelComparison)));
   }
 
   /// What an earlier run on this machine found, unless builders have settled it.
-  Optional<WheelVerificationResult> cached(WheelToVerify wheel) {
+  Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
     return cache
-        .latest(wheel)
-        .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest))
-        .filter(_ -> votes(wheel).filter(TrustedBuilderVotes::suffice).isEmpty())
-        .map(result -> reproducer.machineCode() ? result : result.withoutProof())
-        .map(result -> votes(wheel).map(result::countedWith).orElse(result));
+        .findLatest(wheel)
+        .or(() ->
+            findPublishedWheelWithSdist(wheel)
+                .filter(publishedWheel -> !publishedWheel.equals(wheel))
+                .flatMap(cache::findLatest))
+        .filter(_ -> collectVotes(wheel).filter(TrustedBuilderVotes::reachesQuorum).isEmpty())
+        .map(result ->
+            rebuildVerifier.checksMachineCode() ? result : result.withoutMachineCodeProof())
+        .map(result -> collectVotes(wheel).map(result::withVotesIncludingLocal).orElse(result));
   }
 
   /// A difference that one trusted builder found outweighs a comparison without a build.
-  private static Optional<WheelToSdistStageResult> objection(TrustedBuilderVotes votes) {
+  private static Optional<WheelToSdistStageResult> findReportedDifference(
+      TrustedBuilderVotes votes) {
     return votes.votes().stream()
         .filter(vote -> vote.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
         .findFirst()
@@ -130,50 +150,65 @@ record RebuildCheckResultProvider(
             WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "as rebuilt by " + vote.builder()));
   }
 
-  private boolean replaceRebuild(TrustedBuilderVotes votes) {
-    return rebuild == LocalRebuildPolicy.NEVER
-        || (rebuild == LocalRebuildPolicy.MISSING
-            && votes.suffice()
-            && !(reproducer.machineCode() && votes.result() == WheelMatchLevel.COMPILED));
+  private boolean shouldSkipLocalRebuild(TrustedBuilderVotes votes) {
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        || (rebuildPolicy == LocalRebuildPolicy.MISSING
+            && votes.reachesQuorum()
+            && !(rebuildVerifier.checksMachineCode()
+                && votes.quorumMatchLevel() == WheelMatchLevel.COMPILED));
   }
 
-  private Optional<TrustedBuilderVotes> votes(WheelToVerify wheel) {
-    return witnesses.map(trusted ->
-        asked.computeIfAbsent(wheel, _ -> new Lazy<>(() -> trusted.on(published(wheel)))).get());
+  private Optional<TrustedBuilderVotes> collectVotes(WheelToVerify wheel) {
+    return voteCollector.map(collector ->
+        voteCache
+            .computeIfAbsent(
+                wheel,
+                _ ->
+                    new Lazy<>(() ->
+                        collector.collectForPublishedWheel(findPublishedWheelWithSdist(wheel))))
+            .get());
   }
 
-  private Optional<WheelToVerify.Published> published(WheelToVerify wheel) {
-    return reproducer.hostedWheels().published(wheel).filter(one -> one.source().isPresent());
+  private Optional<WheelToVerify.Published> findPublishedWheelWithSdist(WheelToVerify wheel) {
+    return rebuildVerifier
+        .fetcher()
+        .findPublishedWheel(wheel)
+        .filter(publishedWheel -> publishedWheel.source().isPresent());
   }
 
-  private static WheelVerificationResult signed(
+  private static WheelVerificationResult createResultFromVotes(
       WheelToVerify.Published wheel, TrustedBuilderVotes votes) {
     return WheelVerificationResult.of(
-            DistributionFileId.of(wheel.name(), wheel.sha256()), votes.outcome())
-        .with(votes);
+            DistributionFileId.of(wheel.name(), wheel.sha256()), votes.toStageResult())
+        .withVotes(votes);
   }
 
-  private WheelVerificationResult rebuilt(
-      WheelToVerify wheel, PerReleaseRebuildCache siblings, Optional<QuickCheckResult> contents)
+  private WheelVerificationResult rebuildUnlessCached(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
       throws InterruptedException {
-    Optional<WheelVerificationResult> known = cache.find(wheel);
-    if (known.isEmpty()) {
-      return withoutCache(wheel, siblings, contents);
+    Optional<WheelVerificationResult> cachedResult = cache.find(wheel);
+    if (cachedResult.isEmpty()) {
+      return rebuildIgnoringCache(wheel, releaseCache, quickCheck);
     }
-    cache.keepAsLatest(wheel, known.get());
-    return known.get();
+    cache.putLatest(wheel, cachedResult.get());
+    return cachedResult.get();
   }
 
-  WheelVerificationResult withoutCache(
-      WheelToVerify wheel, PerReleaseRebuildCache siblings, Optional<QuickCheckResult> contents)
+  WheelVerificationResult rebuildIgnoringCache(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
       throws InterruptedException {
-    Set<String> unexplained =
-        contents.stream()
-            .flatMap(outcome -> outcome.withoutNotes().stream())
-            .map(VerificationFinding::member)
+    Set<String> unexplainedPaths =
+        quickCheck.stream()
+            .flatMap(outcome -> outcome.findingsWithoutNotes().stream())
+            .map(VerificationFinding::path)
             .collect(Collectors.toSet());
-    WheelVerificationResult result = reproducer.reproduce(wheel, siblings, unexplained);
-    cache.keep(wheel, result);
+    WheelVerificationResult result =
+        rebuildVerifier.reproduce(wheel, releaseCache, unexplainedPaths);
+    cache.put(wheel, result);
     return result;
   }
 }

@@ -26,57 +26,64 @@ import org.asaman.proof.model.WheelVerificationResult;
 record ReleaseVerificationPlan(
     DependencyToVerify dependency,
     List<WheelToVerify> wheels,
-    Optional<WheelRebuildRequest> recorded,
-    List<WheelVerificationResult> settled,
-    List<VerificationCoverage.LeftOut> leftOut,
-    Map<String, String> yanked) {
-  static ReleaseVerificationPlan of(WheelToVerify wheel) {
-    DependencyToVerify any = DependencyToVerify.of(wheel.release());
+    Optional<WheelRebuildRequest> rebuildRequest,
+    List<WheelVerificationResult> knownResults,
+    List<VerificationCoverage.SkippedItem> skippedItems,
+    Map<String, String> yankReasonsByFileName) {
+  static ReleaseVerificationPlan forWheel(WheelToVerify wheel) {
+    DependencyToVerify unpinnedDependency = DependencyToVerify.of(wheel.release());
     return new ReleaseVerificationPlan(
-        any, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
+        unpinnedDependency, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
   }
 
-  static ReleaseVerificationPlan of(WheelRebuildRequest build) {
-    WheelWithBuildRecord wheel = build.wheel();
-    DependencyToVerify sdist =
+  static ReleaseVerificationPlan forRebuildRequest(WheelRebuildRequest request) {
+    WheelWithBuildRecord wheel = request.wheel();
+    DependencyToVerify sdistDependency =
         DependencyToVerify.of(wheel.release(), wheel.record().inputs().sdist().sha256());
     return new ReleaseVerificationPlan(
-        sdist, List.of(), Optional.of(build), List.of(), List.of(), Map.of());
+        sdistDependency, List.of(), Optional.of(request), List.of(), List.of(), Map.of());
   }
 
-  static ReleaseVerificationPlan of(
+  static ReleaseVerificationPlan forDependency(
       DependencyToVerify dependency,
-      Function<DependencyToVerify, InstallableWheelFinder.Selected> selector) {
+      Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector) {
     Release release = dependency.release();
     try {
-      InstallableWheelFinder.Selected selected = selector.apply(dependency);
-      List<WheelVerificationResult> settled =
-          selected.wheels().isEmpty() && selected.missing().isEmpty()
-              ? ofSdist(dependency).settled()
-              : missing(selected).map(file -> file.resultOf(release)).toList();
-      List<WheelToVerify> wheels = List.copyOf(selected.wheels());
+      InstallableWheelFinder.WheelSelection selection = wheelSelector.apply(dependency);
+      List<WheelVerificationResult> knownResults =
+          selection.wheels().isEmpty() && selection.missing().isEmpty()
+              ? forSdistOnly(dependency).knownResults()
+              : selectMissingFilesToReport(selection)
+                  .map(file -> file.toUnknownResult(release))
+                  .toList();
+      List<WheelToVerify> wheels = List.copyOf(selection.wheels());
       return new ReleaseVerificationPlan(
-          dependency, wheels, Optional.empty(), settled, selected.leftOut(), selected.yanked());
-    } catch (AsamanException e) {
-      return settledBy(
           dependency,
-          VerificationErrorClassification.of(e.problem())
-              .resultOf(release, ProblemFormatter.lines(e.problem())));
+          wheels,
+          Optional.empty(),
+          knownResults,
+          selection.leftOut(),
+          selection.yanked());
+    } catch (AsamanException e) {
+      return forKnownResult(
+          dependency,
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(release, ProblemFormatter.lines(e.problem())));
     }
   }
 
-  static ReleaseVerificationPlan ofSdist(DependencyToVerify dependency) {
-    return settledBy(
+  static ReleaseVerificationPlan forSdistOnly(DependencyToVerify dependency) {
+    return forKnownResult(
         dependency,
         new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
-            .resultOf(dependency.release(), List.of()));
+            .toVerificationResult(dependency.release(), List.of()));
   }
 
-  static ReleaseVerificationPlan settledBy(
+  static ReleaseVerificationPlan forKnownResult(
       DependencyToVerify dependency, WheelVerificationResult result) {
-    List<WheelVerificationResult> settled = List.of(result);
+    List<WheelVerificationResult> knownResults = List.of(result);
     return new ReleaseVerificationPlan(
-        dependency, List.of(), Optional.empty(), settled, List.of(), Map.of());
+        dependency, List.of(), Optional.empty(), knownResults, List.of(), Map.of());
   }
 
   Release release() {
@@ -84,39 +91,48 @@ record ReleaseVerificationPlan(
   }
 
   /// A source distribution needs no result of its own beside a wheel that is missing too.
-  private static Stream<UnavailableDistributionFile> missing(
-      InstallableWheelFinder.Selected selected) {
+  private static Stream<UnavailableDistributionFile> selectMissingFilesToReport(
+      InstallableWheelFinder.WheelSelection selection) {
     boolean lacksWheel =
-        selected.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
-    return selected.missing().stream()
+        selection.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
+    return selection.missing().stream()
         .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
   }
 
   /// Leaves out the wheels that an earlier state of the dependency had too.
-  ReleaseVerificationPlan onlyNew(Optional<BaselineLockFileDiff> diff) {
-    List<WheelToVerify> fresh = new ArrayList<>();
-    List<VerificationCoverage.LeftOut> skipped = new ArrayList<>(leftOut);
+  ReleaseVerificationPlan withoutUnchangedWheels(Optional<BaselineLockFileDiff> baselineDiff) {
+    List<WheelToVerify> changedWheels = new ArrayList<>();
+    List<VerificationCoverage.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
     for (WheelToVerify wheel : wheels) {
-      if (diff.isPresent()
+      if (baselineDiff.isPresent()
           && wheel instanceof WheelToVerify.Published published
-          && diff.get().isUnchanged(dependency, published)) {
-        skipped.add(
-            new VerificationCoverage.LeftOut(
-                VerificationCoverage.Reason.UNCHANGED_WHEEL, published.filename()));
+          && baselineDiff.get().isUnchanged(dependency, published)) {
+        allSkippedItems.add(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.UNCHANGED_WHEEL, published.filename()));
       } else {
-        fresh.add(wheel);
+        changedWheels.add(wheel);
       }
     }
-    return new ReleaseVerificationPlan(dependency, fresh, recorded, settled, skipped, yanked);
+    return new ReleaseVerificationPlan(
+        dependency,
+        changedWheels,
+        rebuildRequest,
+        knownResults,
+        allSkippedItems,
+        yankReasonsByFileName);
   }
 
   boolean isEmpty() {
-    return wheels.isEmpty() && settled.isEmpty();
+    return wheels.isEmpty() && knownResults.isEmpty();
   }
 
   /// Adds where the release is listed, and whether the wheel is yanked.
-  WheelVerificationResult describe(WheelVerificationResult wheel) {
-    Optional<String> reason = Optional.ofNullable(yanked.get(wheel.artifact().filename()));
-    return wheel.at(dependency.listedAt()).with(wheel.publication().with(reason, List.of()));
+  WheelVerificationResult addLocationAndYankReason(WheelVerificationResult result) {
+    Optional<String> yankReason =
+        Optional.ofNullable(yankReasonsByFileName.get(result.artifact().filename()));
+    return result
+        .withRequirementLocation(dependency.listedAt())
+        .withPublication(result.publication().withYankReasonAndCapabilities(yankReason, List.of()));
   }
 }

@@ -13,22 +13,27 @@ import org.asaman.proof.input.WheelToVerify;
 final class SlowestReleaseFirstScheduler {
   private SlowestReleaseFirstScheduler() {}
 
-  private record Job(int place, boolean compiles, long bytes) {}
+  private record Job(int planIndex, boolean needsCompilation, long sdistBytes) {}
 
   /// Returns the results in the order of the plans.
   static <R> List<R> run(
-      int jobs,
+      int maxConcurrentJobs,
       List<ReleaseVerificationPlan> plans,
       DiskCacheStore store,
-      ParallelTasks.InterruptibleFunction<ReleaseVerificationPlan, R> work)
+      ParallelTasks.InterruptibleFunction<ReleaseVerificationPlan, R> task)
       throws InterruptedException {
     List<Job> queue =
         IntStream.range(0, plans.size())
-            .mapToObj(place -> job(place, plans.get(place), store))
-            .sorted(Comparator.comparing(Job::compiles).thenComparingLong(Job::bytes).reversed())
+            .mapToObj(planIndex -> estimateJob(planIndex, plans.get(planIndex), store))
+            .sorted(
+                Comparator.comparing(Job::needsCompilation)
+                    .thenComparingLong(Job::sdistBytes)
+                    .reversed())
             .toList();
     return ParallelTasks.map(
-            jobs, queue, job -> Map.entry(job.place(), work.apply(plans.get(job.place()))))
+            maxConcurrentJobs,
+            queue,
+            job -> Map.entry(job.planIndex(), task.apply(plans.get(job.planIndex()))))
         .stream()
         .sorted(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
@@ -36,15 +41,16 @@ final class SlowestReleaseFirstScheduler {
   }
 
   /// Sizes come from the files that were already downloaded, so this asks no index.
-  private static Job job(int place, ReleaseVerificationPlan plan, DiskCacheStore store) {
-    boolean compiles = false;
-    long bytes = 0;
-    for (WheelToVerify original : plan.wheels()) {
-      if (original instanceof WheelToVerify.Published wheel) {
-        compiles |= !wheel.name().isForAnyPlatform();
-        bytes += wheel.source().flatMap(store::findBySha256).map(Digest::size).orElse(0L);
+  private static Job estimateJob(
+      int planIndex, ReleaseVerificationPlan plan, DiskCacheStore store) {
+    boolean needsCompilation = false;
+    long sdistBytes = 0;
+    for (WheelToVerify candidate : plan.wheels()) {
+      if (candidate instanceof WheelToVerify.Published wheel) {
+        needsCompilation |= !wheel.name().isForAnyPlatform();
+        sdistBytes += wheel.source().flatMap(store::findBySha256).map(Digest::size).orElse(0L);
       }
     }
-    return new Job(place, compiles, bytes);
+    return new Job(planIndex, needsCompilation, sdistBytes);
   }
 }

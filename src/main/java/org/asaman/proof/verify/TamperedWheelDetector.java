@@ -26,14 +26,20 @@ final class TamperedWheelDetector {
   private TamperedWheelDetector() {}
 
   /// Two rebuilds agree, and no other compiler or Python can explain the difference.
-  static boolean isShownBy(WheelRebuildRequest build, WheelReproducibilityResult verdict) {
-    return verdict.differsFromEqualRebuilds()
-        && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
-            || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
+  static boolean isTampered(
+      WheelRebuildRequest request, WheelReproducibilityResult reproducibility) {
+    return reproducibility.differsFromConsistentRebuilds()
+        && (request
+                .plan()
+                .toolchain()
+                .filter(toolchain -> toolchain.spec().isHermetic())
+                .isPresent()
+            || reproducibility.causes().stream()
+                .allMatch(cause -> cause.inputDifferences().isEmpty()));
   }
 
-  static WheelToSdistStageResult outcome(
-      WheelWithBuildRecord wheel, WheelReproducibilityResult verdict, Optional<Hint> hint) {
+  static WheelToSdistStageResult createTamperedResult(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility, Optional<Hint> hint) {
     return WheelToSdistStageResult.of(
         WheelMatchLevel.DIFFERS,
         wheel.wheel()
@@ -41,47 +47,52 @@ final class TamperedWheelDetector {
             + hint.map(Hint::oneLine).map("; "::concat).orElse(""),
         List.of(MismatchOrFailureCause.CHANGED),
         List.of(),
-        findings(wheel, verdict));
+        createFindings(wheel, reproducibility));
   }
 
   /// A record can falsely claim another Python or compiler, so what the wheel adds is shown all the
   /// same.
-  static Optional<String> addition(WheelWithBuildRecord wheel, WheelReproducibilityResult verdict) {
-    List<VerificationFinding> added =
-        findings(wheel, verdict).stream()
-            .filter(one -> one.fact().isPresent() || one.rule() == FindingType.ADDED_FILE)
+  static Optional<String> describeAddedContent(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
+    List<VerificationFinding> additions =
+        createFindings(wheel, reproducibility).stream()
+            .filter(finding ->
+                finding.headlineDetail().isPresent() || finding.type() == FindingType.ADDED_FILE)
             .toList();
-    return (added.isEmpty() || !verdict.differsFromEqualRebuilds())
+    return (additions.isEmpty() || !reproducibility.differsFromConsistentRebuilds())
         ? Optional.empty()
-        : Optional.of(ResultAndFindingFormatter.worst(added));
+        : Optional.of(ResultAndFindingFormatter.summarizeWorstFinding(additions));
   }
 
-  private static List<VerificationFinding> findings(
-      WheelWithBuildRecord wheel, WheelReproducibilityResult verdict) {
-    List<VerificationFinding> files = new ArrayList<>();
-    Set<String> members = Set.copyOf(ZipArchive.listFileNames(wheel.wheel()).orElse(List.of()));
-    verdict.causes().stream()
+  private static List<VerificationFinding> createFindings(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
+    List<VerificationFinding> findings = new ArrayList<>();
+    Set<String> wheelPaths = Set.copyOf(ZipArchive.listFileNames(wheel.wheel()).orElse(List.of()));
+    reproducibility.causes().stream()
         .flatMap(cause -> cause.differences().stream())
         .distinct()
-        .filter(one ->
-            one.kind() != ArchiveDifference.Kind.ARCHIVE
-                && one.kind() != ArchiveDifference.Kind.RECORD)
+        .filter(difference ->
+            difference.kind() != ArchiveDifference.Kind.ARCHIVE
+                && difference.kind() != ArchiveDifference.Kind.RECORD)
         .collect(
             Collectors.groupingBy(ArchiveDifference::member, TreeMap::new, Collectors.toList()))
-        .forEach((path, lines) -> files.add(finding(path, lines, members.contains(path))));
-    return files;
+        .forEach((path, differences) ->
+            findings.add(createFinding(path, differences, wheelPaths.contains(path))));
+    return findings;
   }
 
-  private static VerificationFinding finding(
-      String path, List<ArchiveDifference> lines, boolean inWheel) {
-    return lines.getFirst().kind() == ArchiveDifference.Kind.MEMBER
+  private static VerificationFinding createFinding(
+      String path, List<ArchiveDifference> differences, boolean isInWheel) {
+    return differences.getFirst().kind() == ArchiveDifference.Kind.MEMBER
         ? new VerificationFinding(
-            inWheel ? FindingType.ADDED_FILE : FindingType.MISSING_CONTENT,
+            isInWheel ? FindingType.ADDED_FILE : FindingType.MISSING_CONTENT,
             path,
-            inWheel,
-            !inWheel,
+            isInWheel,
+            !isInWheel,
             List.of())
-        : new VerificationFinding(FindingType.CHANGED_FILE, path, true, true, lines)
-            .naming(VerificationFinding.added(lines).map(FindingHeadlineDetail.AddedLine::new));
+        : new VerificationFinding(FindingType.CHANGED_FILE, path, true, true, differences)
+            .withHeadlineDetail(
+                VerificationFinding.findFirstAddedLine(differences)
+                    .map(FindingHeadlineDetail.AddedLine::new));
   }
 }

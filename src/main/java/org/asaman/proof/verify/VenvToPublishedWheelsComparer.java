@@ -41,232 +41,250 @@ import org.asaman.proof.rules.FindingExcerptLoader;
 
 /// Compares a virtual environment with the published wheels of its packages.
 ///
-/// @param compared remembers the comparison with each wheel file
+/// @param comparisonCache remembers the comparison with each wheel file
 record VenvToPublishedWheelsComparer(
     VirtualEnvironment environment,
-    VenvBaseInterpreter base,
-    PublishedDistributionFetcher hosted,
+    VenvBaseInterpreter baseInterpreter,
+    PublishedDistributionFetcher fetcher,
     PythonInterpreter python,
     ProgressListener listener,
-    Map<Path, InstalledWheelComparer> compared) {
-  /// @param sameVersion stands in where the environment's own Python is not known
+    Map<Path, InstalledWheelComparer> comparisonCache) {
+  /// @param fallbackInterpreter stands in where the environment's own Python is not known
   VenvToPublishedWheelsComparer(
       VirtualEnvironment environment,
-      VenvBaseInterpreter base,
-      PublishedDistributionFetcher hosted,
-      PythonInterpreter sameVersion,
+      VenvBaseInterpreter baseInterpreter,
+      PublishedDistributionFetcher fetcher,
+      PythonInterpreter fallbackInterpreter,
       ProgressListener listener) {
     this(
         environment,
-        base,
-        hosted,
-        base.interpreter().orElse(sameVersion),
+        baseInterpreter,
+        fetcher,
+        baseInterpreter.interpreter().orElse(fallbackInterpreter),
         listener,
         new ConcurrentHashMap<>());
   }
 
   /// Keeps the one wheel that was installed: the nearest to the files that are there.
-  InstallableWheelFinder.Selected installed(
-      Release release, InstallableWheelFinder.Selected selected) {
-    return new InstallableWheelFinder.Selected(
-        selected.wheels().stream()
+  InstallableWheelFinder.WheelSelection selectInstalledWheel(
+      Release release, InstallableWheelFinder.WheelSelection candidates) {
+    return new InstallableWheelFinder.WheelSelection(
+        candidates.wheels().stream()
             .filter(wheel -> wheel.release().equals(release))
-            .min(Comparator.comparingLong(wheel -> compare(release, file(wheel)).distance()))
+            .min(
+                Comparator.comparingLong(wheel ->
+                    compareWithInstalledFiles(release, fetchWheel(wheel)).differenceCount()))
             .stream()
             .toList(),
         List.of(),
-        selected.missing(),
-        selected.yanked());
+        candidates.missing(),
+        candidates.yanked());
   }
 
-  Path file(WheelToVerify.Published wheel) {
-    return hosted.store().verifiedPath(hosted.fetch(wheel));
+  Path fetchWheel(WheelToVerify.Published wheel) {
+    return fetcher.store().verifiedPath(fetcher.download(wheel));
   }
 
-  InstalledWheelComparer compare(Release release, Path wheel) {
-    return compared.computeIfAbsent(
+  InstalledWheelComparer compareWithInstalledFiles(Release release, Path wheel) {
+    return comparisonCache.computeIfAbsent(
         wheel,
         _ ->
             new InstalledWheelComparer(environment, release, WheelFileHashes.read(release, wheel)));
   }
 
-  boolean isInstalled(Release release, Path wheel) {
-    return compare(release, wheel).distance() == 0;
+  boolean matchesInstalledFiles(Release release, Path wheel) {
+    return compareWithInstalledFiles(release, wheel).differenceCount() == 0;
   }
 
   /// Adds what was changed after installation to the results of the environment's wheels.
   ///
-  /// @param seeds the wheels that came with its Python, which get a result only if something was
-  ///   changed
-  /// @param leftOut takes the other seeds, and the files that were not checked
-  List<WheelVerificationResult> check(
-      List<WheelVerificationResult> wheels,
-      Map<Release, Path> seeds,
-      Consumer<VerificationCoverage.LeftOut> leftOut) {
-    Map<Release, Path> files = new HashMap<>(seeds);
-    for (WheelVerificationResult wheel : wheels) {
-      DistributionFileId artifact = wheel.artifact();
+  /// @param seedWheels the wheels that came with its Python, which get a result only if something
+  ///   was changed
+  /// @param onSkipped takes the other seeds, and the files that were not checked
+  List<WheelVerificationResult> verifyInstalledFiles(
+      List<WheelVerificationResult> wheelResults,
+      Map<Release, Path> seedWheels,
+      Consumer<VerificationCoverage.SkippedItem> onSkipped) {
+    Map<Release, Path> wheelsByRelease = new HashMap<>(seedWheels);
+    for (WheelVerificationResult wheelResult : wheelResults) {
+      DistributionFileId artifact = wheelResult.artifact();
       artifact
-          .wheel()
-          .filter(_ -> !wheel.isAltered())
+          .wheelName()
+          .filter(_ -> !wheelResult.isAltered())
           .ifPresent(name ->
-              files.put(
+              wheelsByRelease.put(
                   name.release(),
-                  file(
+                  fetchWheel(
                       new WheelToVerify.Published(
                           name.fileName(), artifact.sha256(), Optional.empty()))));
     }
-    VenvFileVerifier comparison = compareAll(files, Optional.empty());
-    comparison.unchecked().forEach(leftOut);
-    List<VerificationFinding> stray = new ArrayList<>(comparison.findings(Optional.empty()));
+    VenvFileVerifier fileVerifier = compareAllWheels(wheelsByRelease, Optional.empty());
+    fileVerifier.uncheckedFiles().forEach(onSkipped);
+    List<VerificationFinding> unownedFileFindings =
+        new ArrayList<>(fileVerifier.findings(Optional.empty()));
     List<WheelVerificationResult> results = new ArrayList<>();
-    for (WheelVerificationResult wheel : wheels) {
-      Optional<Release> release = wheel.artifact().release();
+    for (WheelVerificationResult wheelResult : wheelResults) {
+      Optional<Release> release = wheelResult.artifact().release();
       results.add(
-          release.filter(files::containsKey).isPresent() || wheel.isAltered()
-              ? ofAnyWheel(wheel, comparison.findings(release), stray)
-              : wheel.with(
+          release.filter(wheelsByRelease::containsKey).isPresent() || wheelResult.isAltered()
+              ? classifyInstalledChanges(
+                  wheelResult, fileVerifier.findings(release), unownedFileFindings)
+              : wheelResult.withWheelComparison(
                   new CheckNotRunResult(
                       "has no published wheel to compare its installed files with")));
     }
-    for (Release seed : seeds.keySet()) {
-      List<VerificationFinding> findings = comparison.findings(Optional.of(seed));
+    for (Release seed : seedWheels.keySet()) {
+      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(seed));
       if (findings.isEmpty()) {
-        leftOut.accept(
-            new VerificationCoverage.LeftOut(VerificationCoverage.Reason.SEED, seed.displayName()));
+        onSkipped.accept(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.SEED, seed.displayName()));
       } else {
         results.add(
-            changed(WheelVerificationResult.unknown(DistributionFileId.of(seed), ""), findings));
+            failIfModified(
+                WheelVerificationResult.unknown(DistributionFileId.of(seed), ""), findings));
       }
     }
-    results.addAll(ofTheRest(comparison, stray));
+    results.addAll(collectEnvironmentFailures(fileVerifier, unownedFileFindings));
     return results;
   }
 
-  VenvFileVerifier compareAll(Map<Release, Path> files, Optional<Path> wheelFolder) {
-    Map<Release, InstalledWheelComparer> wheels = new TreeMap<>();
-    files.forEach((release, file) -> wheels.put(release, compare(release, file)));
-    VenvFileVerifier comparison =
+  VenvFileVerifier compareAllWheels(Map<Release, Path> wheelsByRelease, Optional<Path> wheelhouse) {
+    Map<Release, InstalledWheelComparer> comparers = new TreeMap<>();
+    wheelsByRelease.forEach(
+        (release, file) -> comparers.put(release, compareWithInstalledFiles(release, file)));
+    VenvFileVerifier fileVerifier =
         new VenvFileVerifier(
-            environment, new VenvFileVerifier.Expected(wheels, wheelFolder, false), base, python);
-    warnUnchecked(
-        comparison,
-        VerificationCoverage.Reason.PYTEST_BYTECODE,
+            environment,
+            new VenvFileVerifier.ExpectedPackages(comparers, wheelhouse, false),
+            baseInterpreter,
+            python);
+    warnAboutUncheckedFiles(
+        fileVerifier,
+        VerificationCoverage.SkipReason.PYTEST_BYTECODE,
         "it is bytecode from pytest; delete it to be safe");
-    warnUnchecked(
-        comparison,
-        VerificationCoverage.Reason.FILE_MANAGER,
+    warnAboutUncheckedFiles(
+        fileVerifier,
+        VerificationCoverage.SkipReason.FILE_MANAGER,
         "a file manager left it, and Python does not load it");
-    return comparison;
+    return fileVerifier;
   }
 
   /// The user's own build has other metadata and machine code, and may lack files. That fails too,
   /// but nobody changed it after installation.
   ///
-  /// @param stray loses the files that such a build explains
-  private WheelVerificationResult ofAnyWheel(
-      WheelVerificationResult wheel,
+  /// @param unownedFileFindings loses the files that such a build explains
+  private WheelVerificationResult classifyInstalledChanges(
+      WheelVerificationResult wheelResult,
       List<VerificationFinding> changes,
-      List<VerificationFinding> stray) {
-    Optional<Set<String>> installed =
-        wheel
+      List<VerificationFinding> unownedFileFindings) {
+    Optional<Set<String>> installedPaths =
+        wheelResult
             .artifact()
             .release()
             .filter(_ -> !changes.isEmpty())
-            .flatMap(environment::asInstalled);
-    if (installed.isEmpty()) {
-      return changed(wheel, changes);
+            .flatMap(environment::listFilesIfUnmodified);
+    if (installedPaths.isEmpty()) {
+      return failIfModified(wheelResult, changes);
     }
-    Predicate<VerificationFinding> ofBuild =
-        one ->
-            one.rule() == FindingType.INSTALLED_REMOVED
-                || (installed.get().contains(one.member())
-                    && (VerificationFinding.isInfo(one.member())
-                        || NormalizedWheelFileList.isExtensionModule(one.member())
-                        || BundledLibrary.fromPath(one.member()).isPresent()));
-    if (changes.stream().noneMatch(ofBuild)) {
-      return changed(wheel, changes);
+    Predicate<VerificationFinding> isExplainedByLocalBuild =
+        finding ->
+            finding.type() == FindingType.INSTALLED_REMOVED
+                || (installedPaths.get().contains(finding.path())
+                    && (VerificationFinding.isDistInfoPath(finding.path())
+                        || NormalizedWheelFileList.isExtensionModule(finding.path())
+                        || BundledLibrary.fromPath(finding.path()).isPresent()));
+    if (changes.stream().noneMatch(isExplainedByLocalBuild)) {
+      return failIfModified(wheelResult, changes);
     }
-    stray.removeIf(
-        ofBuild.or(
-            one -> one.member().startsWith("../") && installed.get().contains(one.member())));
-    String files =
+    unownedFileFindings.removeIf(
+        isExplainedByLocalBuild.or(finding ->
+            finding.path().startsWith("../") && installedPaths.get().contains(finding.path())));
+    String changedFileList =
         ProblemFormatter.abbreviateList(
             changes.stream()
                 .sorted(VerificationFinding.WORST_FIRST)
-                .map(VerificationFinding::member)
+                .map(VerificationFinding::path)
                 .toList(),
             5);
     return WheelVerificationResult.unknown(
-            wheel.artifact(),
+            wheelResult.artifact(),
             "is installed from another wheel than the published one (see "
-                + files
+                + changedFileList
                 + "); if you built it, add --wheels DIR")
-        .with(WheelPublicationInfo.Status.ALTERED);
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
   /// The failures of the user's own projects, of `pyvenv.cfg`, and of files that belong to no
   /// package.
-  List<WheelVerificationResult> ofTheRest(
-      VenvFileVerifier comparison, List<VerificationFinding> stray) {
+  List<WheelVerificationResult> collectEnvironmentFailures(
+      VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
     List<WheelVerificationResult> results = new ArrayList<>();
-    for (Release own : environment.ownReleases()) {
-      List<VerificationFinding> findings = comparison.findings(Optional.of(own));
+    for (Release ownProject : environment.firstPartyReleases()) {
+      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(ownProject));
       if (!findings.isEmpty()) {
         results.add(
-            changed(WheelVerificationResult.unknown(DistributionFileId.of(own), ""), findings));
+            failIfModified(
+                WheelVerificationResult.unknown(DistributionFileId.of(ownProject), ""), findings));
       }
     }
-    DistributionFileId config =
-        DistributionFileId.named(environment.root().resolve(VirtualEnvironment.CONFIG).toString());
-    base.obstacle()
-        .ifPresent(why ->
+    DistributionFileId venvConfigId =
+        DistributionFileId.ofName(
+            environment.root().resolve(VirtualEnvironment.CONFIG_FILE_NAME).toString());
+    baseInterpreter
+        .findConfigProblem()
+        .ifPresent(explanation ->
             results.add(
-                WheelVerificationResult.unknown(config, why)
-                    .with(WheelPublicationInfo.Status.ALTERED)));
-    if (!stray.isEmpty()) {
+                WheelVerificationResult.unknown(venvConfigId, explanation)
+                    .withPublicationStatus(WheelPublicationInfo.Status.ALTERED)));
+    if (!unownedFileFindings.isEmpty()) {
       results.add(
-          changed(
+          failIfModified(
               WheelVerificationResult.unknown(
-                  DistributionFileId.named(environment.root().toString()), ""),
-              stray));
+                  DistributionFileId.ofName(environment.root().toString()), ""),
+              unownedFileFindings));
     }
     return results;
   }
 
-  private void warnUnchecked(
-      VenvFileVerifier comparison, VerificationCoverage.Reason reason, String why) {
-    List<String> files =
-        comparison.unchecked().stream()
-            .filter(one -> one.reason() == reason)
-            .map(VerificationCoverage.LeftOut::name)
+  private void warnAboutUncheckedFiles(
+      VenvFileVerifier fileVerifier, VerificationCoverage.SkipReason reason, String explanation) {
+    List<String> uncheckedFiles =
+        fileVerifier.uncheckedFiles().stream()
+            .filter(skippedItem -> skippedItem.reason() == reason)
+            .map(VerificationCoverage.SkippedItem::name)
             .toList();
-    if (!files.isEmpty()) {
+    if (!uncheckedFiles.isEmpty()) {
       listener.warn(
-          files.getFirst()
-              + ResultAndFindingFormatter.andMore(files.size() - 1)
+          uncheckedFiles.getFirst()
+              + ResultAndFindingFormatter.formatMoreFilesSuffix(uncheckedFiles.size() - 1)
               + " was not checked: "
-              + why);
+              + explanation);
     }
   }
 
   /// A changed installation differs, whatever its wheel gave.
-  WheelVerificationResult changed(
-      WheelVerificationResult wheel, List<VerificationFinding> changes) {
+  WheelVerificationResult failIfModified(
+      WheelVerificationResult wheelResult, List<VerificationFinding> changes) {
     if (changes.isEmpty()) {
-      return wheel;
+      return wheelResult;
     }
-    WheelToSdistStageResult old = wheel.outcome();
-    List<VerificationFinding> all =
+    WheelToSdistStageResult previousOutcome = wheelResult.wheelComparison();
+    List<VerificationFinding> findings =
         new ArrayList<>(
-            FindingExcerptLoader.attachInstalled(
+            FindingExcerptLoader.attachExcerptsFromEnvironment(
                 changes, environment.sitePackages(), environment.root()));
-    String summary = ResultAndFindingFormatter.worst(all);
-    all.addAll(old instanceof QuickCheckResult ? List.of() : old.findings());
-    return wheel
-        .with(
+    String summary = ResultAndFindingFormatter.summarizeWorstFinding(findings);
+    findings.addAll(
+        previousOutcome instanceof QuickCheckResult ? List.of() : previousOutcome.findings());
+    return wheelResult
+        .withWheelComparison(
             WheelToSdistStageResult.of(
-                WheelMatchLevel.DIFFERS, summary, old.causes(), old.remarks(), all))
-        .with(WheelPublicationInfo.Status.ALTERED);
+                WheelMatchLevel.DIFFERS,
+                summary,
+                previousOutcome.causes(),
+                previousOutcome.remarks(),
+                findings))
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 }

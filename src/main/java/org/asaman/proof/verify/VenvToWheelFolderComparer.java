@@ -39,205 +39,226 @@ import org.asaman.proof.policy.VerificationRunResult;
 
 /// Compares a virtual environment with the user's lock and a folder of wheels, and with no source.
 final class VenvToWheelFolderComparer {
-  private final VenvToPublishedWheelsComparer check;
+  private final VenvToPublishedWheelsComparer venvComparer;
   private final VirtualEnvironment environment;
-  private final AvailableWheelInventory folder;
-  private final Optional<ProjectLockedPackages> lock;
+  private final AvailableWheelInventory wheelhouse;
+  private final Optional<ProjectLockedPackages> projectLock;
 
   /// The wheel that each package is compared with, and its result unless a file differs.
-  private final Map<Release, Path> wheels = new TreeMap<>();
+  private final Map<Release, Path> wheelsByRelease = new TreeMap<>();
 
   private final SortedMap<Release, WheelVerificationResult> results = new TreeMap<>();
-  private final List<VerificationCoverage.LeftOut> leftOut = new ArrayList<>();
+  private final List<VerificationCoverage.SkippedItem> skippedItems = new ArrayList<>();
 
-  VenvToWheelFolderComparer(VenvToPublishedWheelsComparer check, AvailableWheelInventory folder) {
-    this.check = check;
-    this.environment = check.environment();
-    this.folder = folder;
-    this.lock = ProjectLockedPackages.of(environment);
+  VenvToWheelFolderComparer(
+      VenvToPublishedWheelsComparer venvComparer, AvailableWheelInventory wheelhouse) {
+    this.venvComparer = venvComparer;
+    this.environment = venvComparer.environment();
+    this.wheelhouse = wheelhouse;
+    this.projectLock = ProjectLockedPackages.findForEnvironment(environment);
   }
 
   VerificationRunResult run(VerificationPolicy policy) {
-    environment.releases().forEach(this::identify);
+    environment.releases().forEach(this::identifyInstalledWheel);
     if (results.isEmpty()) {
       throw AsamanException.badFile(
           environment.root(),
           "has none of your packages, so there is nothing to compare",
           Hint.of("install the wheels first"));
     }
-    warn();
-    VenvFileVerifier comparison = check.compareAll(wheels, Optional.of(folder.location()));
-    wheels
+    reportWheelhouseWarnings();
+    VenvFileVerifier fileVerifier =
+        venvComparer.compareAllWheels(wheelsByRelease, Optional.of(wheelhouse.location()));
+    wheelsByRelease
         .keySet()
         .forEach(release -> {
-          List<VerificationFinding> findings = comparison.findings(Optional.of(release));
+          List<VerificationFinding> findings = fileVerifier.findings(Optional.of(release));
           if (!findings.isEmpty()) {
             results.put(
                 release,
-                check.changed(
+                venvComparer.failIfModified(
                     results.getOrDefault(
                         release,
                         WheelVerificationResult.unknown(DistributionFileId.of(release), "")),
                     findings));
           } else if (!results.containsKey(release)) {
-            leftOut.add(
-                new VerificationCoverage.LeftOut(
-                    VerificationCoverage.Reason.SEED, release.displayName()));
+            skippedItems.add(
+                new VerificationCoverage.SkippedItem(
+                    VerificationCoverage.SkipReason.SEED, release.displayName()));
           }
         });
-    leftOut.addAll(comparison.unchecked());
-    if (lock.isEmpty()) {
-      leftOut.add(
-          new VerificationCoverage.LeftOut(
-              VerificationCoverage.Reason.NO_LOCK, environment.root().toString()));
+    skippedItems.addAll(fileVerifier.uncheckedFiles());
+    if (projectLock.isEmpty()) {
+      skippedItems.add(
+          new VerificationCoverage.SkippedItem(
+              VerificationCoverage.SkipReason.NO_LOCK, environment.root().toString()));
     }
-    List<WheelVerificationResult> all = new ArrayList<>(results.values());
-    all.addAll(check.ofTheRest(comparison, comparison.findings(Optional.empty())));
-    return policy.decide(
-        all,
+    List<WheelVerificationResult> allResults = new ArrayList<>(results.values());
+    allResults.addAll(
+        venvComparer.collectEnvironmentFailures(
+            fileVerifier, fileVerifier.findings(Optional.empty())));
+    return policy.evaluate(
+        allResults,
         new VerificationCoverage(
-            Optional.of(environment.python()),
-            leftOut,
+            Optional.of(environment.pythonVersion()),
+            skippedItems,
             List.of(),
             false,
             Optional.empty(),
-            Optional.of(folder.location()),
+            Optional.of(wheelhouse.location()),
             false));
   }
 
   /// Finds the wheel that a package was installed from.
-  private void identify(Release release) {
-    boolean built = !folder.versions(release.name()).isEmpty();
-    if (environment.ownReleases().contains(release)) {
-      leftOut.add(
-          new VerificationCoverage.LeftOut(
-              VerificationCoverage.Reason.OWN_PROJECT, release.displayName()));
-    } else if (new VenvSeedPackageDetector(check).isSeed(release)
-        && !(built && lock.map(one -> one.names(release.name())).orElse(true))) {
-      identifySeed(release);
-    } else if (lock.isPresent()
-        && !lock.get().has(release)
-        && !isLabelledBuild(release, lock.get())) {
-      failAsUnlocked(release, lock.get());
+  private void identifyInstalledWheel(Release release) {
+    boolean isInWheelhouse = !wheelhouse.versions(release.name()).isEmpty();
+    if (environment.firstPartyReleases().contains(release)) {
+      skippedItems.add(
+          new VerificationCoverage.SkippedItem(
+              VerificationCoverage.SkipReason.OWN_PROJECT, release.displayName()));
+    } else if (new VenvSeedPackageDetector(venvComparer).isSeedPackage(release)
+        && !(isInWheelhouse
+            && projectLock
+                .map(lockedPackages -> lockedPackages.containsPackage(release.name()))
+                .orElse(true))) {
+      identifySeedWheel(release);
+    } else if (projectLock.isPresent()
+        && !projectLock.get().allowsRelease(release)
+        && !isLockedBuildWithLocalVersion(release, projectLock.get())) {
+      recordNotLockedFailure(release, projectLock.get());
     } else {
-      identifyAmongOurs(release);
+      matchAgainstWheelhouse(release);
     }
   }
 
   /// Whether asaman built it from a locked version, and the build added a local label.
-  private boolean isLabelledBuild(Release release, ProjectLockedPackages locked) {
-    Version plain = release.version().withoutLocal();
-    return locked.has(new Release(release.name(), plain))
-        && folder.wheelsOf(release).stream()
+  private boolean isLockedBuildWithLocalVersion(
+      Release release, ProjectLockedPackages lockedPackages) {
+    Version publicVersion = release.version().withoutLocal();
+    return lockedPackages.allowsRelease(new Release(release.name(), publicVersion))
+        && wheelhouse.wheelsOf(release).stream()
             .flatMap(wheel -> wheel.buildRecord().stream())
-            .anyMatch(
-                record -> Version.tryParse(record.inputs().version()).equals(Optional.of(plain)));
+            .anyMatch(record ->
+                Version.tryParse(record.inputs().version()).equals(Optional.of(publicVersion)));
   }
 
   /// The lock need not have a seed package. If it does, only Python's own may have another version.
-  private void identifySeed(Release release) {
-    Optional<Path> bundled = new VenvSeedPackageDetector(check).bundled(release);
-    if (bundled.isEmpty()
-        && lock.isPresent()
-        && lock.get().names(release.name())
-        && !lock.get().has(release)) {
-      failAsUnlocked(release, lock.get());
+  private void identifySeedWheel(Release release) {
+    Optional<Path> bundledWheel =
+        new VenvSeedPackageDetector(venvComparer).findMatchingBundledWheel(release);
+    if (bundledWheel.isEmpty()
+        && projectLock.isPresent()
+        && projectLock.get().containsPackage(release.name())
+        && !projectLock.get().allowsRelease(release)) {
+      recordNotLockedFailure(release, projectLock.get());
       return;
     }
-    bundled
-        .or(() -> published(release))
+    bundledWheel
+        .or(() -> findMatchingPublishedWheel(release))
         .ifPresentOrElse(
-            wheel -> wheels.put(release, wheel),
+            wheel -> wheelsByRelease.put(release, wheel),
             () ->
-                fail(
+                recordFailure(
                     release,
                     WheelMatchLevel.UNKNOWN,
                     "equals no wheel of your Python, and none that your index gave; check the index, or add it to your lock"));
   }
 
-  private void failAsUnlocked(Release release, ProjectLockedPackages locked) {
-    String files =
-        ProblemFormatter.abbreviateList(locked.files().stream().map(Path::toString).toList(), 3);
-    List<String> pins = locked.pins(release.name()).stream().map(String::valueOf).toList();
-    fail(
+  private void recordNotLockedFailure(Release release, ProjectLockedPackages lockedPackages) {
+    String lockFileList =
+        ProblemFormatter.abbreviateList(
+            lockedPackages.lockFiles().stream().map(Path::toString).toList(), 3);
+    List<String> lockedVersions =
+        lockedPackages.lockedVersions(release.name()).stream().map(String::valueOf).toList();
+    recordFailure(
         release,
         WheelMatchLevel.DIFFERS,
-        pins.isEmpty()
-            ? "is installed, but is not in " + files + "; uninstall it, or add it there"
+        lockedVersions.isEmpty()
+            ? "is installed, but is not in " + lockFileList + "; uninstall it, or add it there"
             : "is installed, but is locked at %s in %s; run asaman sync, or install again as asaman build says"
-                .formatted(ProblemFormatter.abbreviateList(pins, 3), files));
+                .formatted(ProblemFormatter.abbreviateList(lockedVersions, 3), lockFileList));
   }
 
-  private void identifyAmongOurs(Release release) {
-    Optional<AvailableWheelInventory.CheckedWheel> ours =
-        folder.wheelsOf(release).stream()
+  private void matchAgainstWheelhouse(Release release) {
+    Optional<AvailableWheelInventory.CheckedWheel> closestWheel =
+        wheelhouse.wheelsOf(release).stream()
             .min(
-                Comparator.comparingLong(wheel -> check.compare(release, wheel.file()).distance()));
-    boolean same =
-        ours.filter(wheel ->
-                check.isInstalled(release, wheel.file()) && !hasMore(release, wheel.file()))
+                Comparator.comparingLong(wheel ->
+                    venvComparer
+                        .compareWithInstalledFiles(release, wheel.file())
+                        .differenceCount()));
+    boolean isExactMatch =
+        closestWheel
+            .filter(wheel ->
+                venvComparer.matchesInstalledFiles(release, wheel.file())
+                    && !hasExtraInstalledFiles(release, wheel.file()))
             .isPresent();
-    Optional<Path> published = same ? Optional.empty() : published(release);
-    published
-        .or(() -> ours.map(AvailableWheelInventory.CheckedWheel::file))
-        .ifPresent(wheel -> wheels.put(release, wheel));
-    String what = published.isPresent() ? "the published wheel is installed" : "is installed";
-    if (ours.isEmpty()) {
-      fail(
+    Optional<Path> publishedWheel =
+        isExactMatch ? Optional.empty() : findMatchingPublishedWheel(release);
+    publishedWheel
+        .or(() -> closestWheel.map(AvailableWheelInventory.CheckedWheel::file))
+        .ifPresent(wheel -> wheelsByRelease.put(release, wheel));
+    String messagePrefix =
+        publishedWheel.isPresent() ? "the published wheel is installed" : "is installed";
+    if (closestWheel.isEmpty()) {
+      recordFailure(
           release,
           WheelMatchLevel.DIFFERS,
-          what + ", and " + folder.location() + " has no wheel of it; build it, or uninstall it");
-    } else if (published.isPresent()) {
-      fail(
+          messagePrefix
+              + ", and "
+              + wheelhouse.location()
+              + " has no wheel of it; build it, or uninstall it");
+    } else if (publishedWheel.isPresent()) {
+      recordFailure(
           release,
           WheelMatchLevel.DIFFERS,
-          what
+          messagePrefix
               + ", not the one in "
-              + folder.location()
+              + wheelhouse.location()
               + "; run asaman sync, or install again as asaman build says");
     } else {
-      results.put(release, equal(ours.get()));
+      results.put(release, createMatchResult(closestWheel.get()));
     }
   }
 
-  private void warn() {
-    folder.warnings().forEach(text -> check.listener().warn(text));
-    Set<ProjectName> installed =
+  private void reportWheelhouseWarnings() {
+    wheelhouse.warnings().forEach(text -> venvComparer.listener().warn(text));
+    Set<ProjectName> installedProjects =
         results.keySet().stream().map(Release::name).collect(Collectors.toSet());
-    List<String> unused =
-        folder.byRelease().keySet().stream()
-            .filter(release -> !installed.contains(release.name()))
+    List<String> uninstalledReleases =
+        wheelhouse.byRelease().keySet().stream()
+            .filter(release -> !installedProjects.contains(release.name()))
             .map(Release::displayName)
             .toList();
-    if (!unused.isEmpty()) {
-      check
+    if (!uninstalledReleases.isEmpty()) {
+      venvComparer
           .listener()
           .note(
               "in "
-                  + folder.location()
+                  + wheelhouse.location()
                   + ", and not installed: "
-                  + ProblemFormatter.abbreviateList(unused, 10));
+                  + ProblemFormatter.abbreviateList(uninstalledReleases, 10));
     }
   }
 
   /// Whether the installer wrote modules for a release that the wheel lacks.
-  private boolean hasMore(Release release, Path wheel) {
-    NormalizedWheelFileList installed =
+  private boolean hasExtraInstalledFiles(Release release, Path wheel) {
+    NormalizedWheelFileList installedFiles =
         NormalizedWheelFileList.of(
-            environment.asInstalled(release).orElse(Set.of()).stream()
+            environment.listFilesIfUnmodified(release).orElse(Set.of()).stream()
                 .filter(path -> !path.startsWith("../"))
                 .toList());
     return !NormalizedWheelFileList.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
-        .findMissingPaths(installed)
+        .findMissingPaths(installedFiles)
         .isEmpty();
   }
 
-  private WheelVerificationResult equal(AvailableWheelInventory.CheckedWheel wheel) {
+  private WheelVerificationResult createMatchResult(AvailableWheelInventory.CheckedWheel wheel) {
     DistributionFileId artifact =
         DistributionFileId.of(WheelName.of(wheel.file()), wheel.hash().hex());
     List<MismatchOrFailureCause> causes =
         AvailableWheelInventory.hasRecord(wheel.file())
-                || folder.needsNoBuildRecord().test(wheel.file())
+                || wheelhouse.needsNoBuildRecord().test(wheel.file())
             ? List.of()
             : List.of(MismatchOrFailureCause.NO_RECORD);
     return WheelVerificationResult.of(
@@ -250,26 +271,26 @@ final class VenvToWheelFolderComparer {
             List.of()));
   }
 
-  private void fail(Release release, WheelMatchLevel result, String why) {
+  private void recordFailure(Release release, WheelMatchLevel matchLevel, String message) {
     results.put(
         release,
         WheelVerificationResult.of(
-                DistributionFileId.of(release), WheelToSdistStageResult.of(result, why))
-            .with(WheelPublicationInfo.Status.ALTERED));
+                DistributionFileId.of(release), WheelToSdistStageResult.of(matchLevel, message))
+            .withPublicationStatus(WheelPublicationInfo.Status.ALTERED));
   }
 
   /// The published wheel, if that is installed.
-  private Optional<Path> published(Release release) {
-    PublishedDistributionFetcher hosted = check.hosted();
+  private Optional<Path> findMatchingPublishedWheel(Release release) {
+    PublishedDistributionFetcher fetcher = venvComparer.fetcher();
     try {
       return new InstallableWheelFinder(
-              hosted.store(),
-              hosted.index(),
-              check.python(),
-              PublishedDistributionFetcher.Kind.BEST)
+              fetcher.store(),
+              fetcher.index(),
+              venvComparer.python(),
+              PublishedDistributionFetcher.WheelFilter.BEST)
           .select(DependencyToVerify.of(release)).wheels().stream()
-              .map(check::file)
-              .filter(wheel -> check.isInstalled(release, wheel))
+              .map(venvComparer::fetchWheel)
+              .filter(wheel -> venvComparer.matchesInstalledFiles(release, wheel))
               .findFirst();
     } catch (AsamanException _) {
       return Optional.empty(); // the package fails all the same

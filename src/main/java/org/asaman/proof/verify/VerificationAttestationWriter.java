@@ -21,90 +21,96 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 
 /// Signs what came of verifying published wheels.
 ///
-/// @param recorded those among them that asaman built, with their records
+/// @param locallyBuiltWheels those among them that asaman built, with their records
 /// @param store has the statements of others
 public record VerificationAttestationWriter(
-    List<WheelVerificationResult> wheels,
-    List<WheelWithBuildRecord> recorded,
+    List<WheelVerificationResult> results,
+    List<WheelWithBuildRecord> locallyBuiltWheels,
     DiskCacheStore store) {
   private static final int MAX_NOTES = 100;
 
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
   /// sign.
-  public void writeTo(AttestationFolder folder) {
-    wheels.stream()
-        .filter(wheel -> !(wheel.outcome() instanceof QuickCheckResult))
-        .forEach(wheel -> write(wheel, folder));
+  public void writeTo(AttestationFolder attestationDirectory) {
+    results.stream()
+        .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickCheckResult))
+        .forEach(wheelResult -> writeAttestation(wheelResult, attestationDirectory));
   }
 
-  private void write(WheelVerificationResult wheel, AttestationFolder folder) {
-    Optional<TrustedBuilderVotes> votes = wheel.votes();
-    DistributionFileId artifact = wheel.artifact();
-    WheelVerificationResult strict = VerificationStrictness.NOTES_FAIL.apply(wheel);
-    LocalRebuildSummary attempt = wheel.attempt();
-    Optional<WheelWithBuildRecord> built = built(wheel);
-    votes.ifPresent(all -> copy(all, folder));
-    if (attempt.rebuilt().isPresent()
-        && wheel.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
-      folder.add(
-          attempt.recipe().orElseThrow(),
-          attempt.rebuilt().get(),
-          new SlsaProvenance.Published(
+  private void writeAttestation(
+      WheelVerificationResult wheelResult, AttestationFolder attestationDirectory) {
+    Optional<TrustedBuilderVotes> votes = wheelResult.votes();
+    DistributionFileId artifact = wheelResult.artifact();
+    WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
+    LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
+    Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
+    votes.ifPresent(builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
+    if (rebuildSummary.rebuiltWheel().isPresent()
+        && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
+      attestationDirectory.addRebuildProvenance(
+          rebuildSummary.recipe().orElseThrow(),
+          rebuildSummary.rebuiltWheel().get(),
+          new SlsaProvenance.PublishedWheelComparison(
               artifact.filename(),
               artifact.sha256(),
-              strict.result(),
-              strict.summary(),
-              Optional.of(wheel.result()).filter(result -> result != strict.result()),
-              wheel.notes().stream()
+              strictResult.matchLevel(),
+              strictResult.summary(),
+              Optional.of(wheelResult.matchLevel())
+                  .filter(result -> result != strictResult.matchLevel()),
+              wheelResult.notes().stream()
                   .limit(MAX_NOTES)
                   .map(note ->
                       DisplayTextSanitizer.truncate(
-                          note.member() + " " + ResultAndFindingFormatter.what(note), 500))
+                          note.path() + " " + ResultAndFindingFormatter.describeFinding(note), 500))
                   .toList(),
-              wheel.has(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
-              FindingType.VERSION,
-              strict.repository()),
+              wheelResult.hasCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+              FindingType.RULES_VERSION,
+              strictResult.repositoryCheck()),
           votes);
-    } else if (built.isPresent()) {
-      attempt
+    } else if (locallyBuiltWheel.isPresent()) {
+      rebuildSummary
           .inputs()
           .flatMap(UsedRebuildInputs::rebuilt)
-          .ifPresent(record -> folder.add(record, built.get().wheel()));
-    } else if (!wheel.isAltered() && votes.filter(TrustedBuilderVotes::reproduced).isPresent()) {
-      folder.add(
-          artifact.wheel().orElseThrow(),
+          .ifPresent(record ->
+              attestationDirectory.addBuildProvenance(record, locallyBuiltWheel.get().wheel()));
+    } else if (!wheelResult.isAltered()
+        && votes.filter(TrustedBuilderVotes::wasReproducedByOthers).isPresent()) {
+      attestationDirectory.addVerificationSummary(
+          artifact.wheelName().orElseThrow(),
           artifact.sha256(),
           Optional.empty(),
           Optional.empty(),
           votes,
-          strict.repository());
+          strictResult.repositoryCheck());
     } else {
-      artifact.wheel().ifPresent(folder::withdraw);
+      artifact.wheelName().ifPresent(attestationDirectory::deleteVerificationSummary);
     }
   }
 
   /// Whoever reads a summary can then read what it is based on.
-  private void copy(TrustedBuilderVotes votes, AttestationFolder folder) {
-    votes.agreeing().stream()
+  private void copyBuilderAttestations(
+      TrustedBuilderVotes votes, AttestationFolder attestationDirectory) {
+    votes.confirmingVotes().stream()
         .flatMap(vote -> vote.statement().stream())
         .forEach(file ->
             store
                 .findBySha256(file.sha256())
-                .ifPresent(content -> folder.copy(file.path(), store.verifiedPath(content))));
+                .ifPresent(digest ->
+                    attestationDirectory.copyFile(file.path(), store.verifiedPath(digest))));
   }
 
   /// Whether it is a published wheel among the user's own.
-  public boolean isForeign(WheelVerificationResult wheel) {
-    return wheel.hasInputs(UsedRebuildInputs.Kind.PUBLISHED)
-        || wheel.hasInputs(UsedRebuildInputs.Kind.HASH_ONLY)
-        || (!recorded.isEmpty()
-            && !wheel.artifact().filename().isEmpty()
-            && built(wheel).isEmpty());
+  public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
+    return wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
+        || wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY)
+        || (!locallyBuiltWheels.isEmpty()
+            && !wheelResult.artifact().filename().isEmpty()
+            && findLocallyBuiltWheel(wheelResult).isEmpty());
   }
 
-  public Optional<WheelWithBuildRecord> built(WheelVerificationResult wheel) {
-    return recorded.stream()
-        .filter(one -> one.digest().hash().equals(wheel.artifact().sha256()))
+  public Optional<WheelWithBuildRecord> findLocallyBuiltWheel(WheelVerificationResult wheelResult) {
+    return locallyBuiltWheels.stream()
+        .filter(builtWheel -> builtWheel.digest().hash().equals(wheelResult.artifact().sha256()))
         .findFirst();
   }
 }

@@ -38,71 +38,96 @@ public record VerificationFindingJson(
   public record DifferenceJson(
       ArchiveDifference.Kind kind, String place, String hosted, String made, List<String> lines) {}
 
-  static List<VerificationFindingJson> write(List<VerificationFinding> findings) {
+  static List<VerificationFindingJson> fromFindings(List<VerificationFinding> findings) {
     return findings.stream().map(VerificationFindingJson::of).toList();
   }
 
-  static List<VerificationFinding> read(List<List<VerificationFindingJson>> lists) {
-    return lists.stream().flatMap(List::stream).map(VerificationFindingJson::finding).toList();
+  static List<VerificationFinding> toFindings(List<List<VerificationFindingJson>> jsonLists) {
+    return jsonLists.stream()
+        .flatMap(List::stream)
+        .map(VerificationFindingJson::toFinding)
+        .toList();
   }
 
   private static VerificationFindingJson of(VerificationFinding finding) {
     return new VerificationFindingJson(
-        finding.member(),
-        finding.concern(),
-        finding.concern().isGrave(),
-        ResultAndFindingFormatter.what(finding),
-        Optional.of(FindingPreviewLineSelector.of(finding, FindingPreviewLineSelector.STORED)),
+        finding.path(),
+        finding.category(),
+        finding.category().isSevere(),
+        ResultAndFindingFormatter.describeFinding(finding),
+        Optional.of(
+            FindingPreviewLineSelector.selectLines(
+                finding, FindingPreviewLineSelector.MAX_LINES_IN_JSON)),
         finding.differences().stream()
-            .map(one ->
-                new DifferenceJson(one.kind(), one.place(), one.left(), one.right(), one.lines()))
+            .map(difference ->
+                new DifferenceJson(
+                    difference.kind(),
+                    difference.place(),
+                    difference.left(),
+                    difference.right(),
+                    difference.lines()))
             .toList(),
-        Optional.of(finding.rule()),
+        Optional.of(finding.type()),
         finding
-            .fact()
-            .filter(fact -> fact instanceof FindingHeadlineDetail.ExplainedBy)
+            .headlineDetail()
+            .filter(detail -> detail instanceof FindingHeadlineDetail.ExplainingRule)
             .map(FindingHeadlineDetail::text),
         finding
-            .fact()
-            .filter(fact -> !(fact instanceof FindingHeadlineDetail.ExplainedBy))
+            .headlineDetail()
+            .filter(detail -> !(detail instanceof FindingHeadlineDetail.ExplainingRule))
             .map(FindingHeadlineDetail::text),
         finding
-            .fact()
-            .filter(fact ->
-                finding.rule() == FindingType.ADDED_FILE
-                    && fact instanceof FindingHeadlineDetail.SourceFile)
+            .headlineDetail()
+            .filter(detail ->
+                finding.type() == FindingType.ADDED_FILE
+                    && detail instanceof FindingHeadlineDetail.SourceFile)
             .map(FindingHeadlineDetail::text),
-        finding.published(),
-        finding.expected(),
+        finding.existsInPublished(),
+        finding.existsInReference(),
         finding.excerpt(),
-        finding.code(),
-        finding.identity());
+        finding.machineCodeReport(),
+        finding.fingerprint());
   }
 
-  VerificationFinding finding() {
-    FindingType kind = rule.orElse(FindingType.UNNAMED);
-    Optional<FindingHeadlineDetail> typed =
-        switch (kind) {
+  VerificationFinding toFinding() {
+    FindingType findingType = rule.orElse(FindingType.UNNAMED);
+    Optional<FindingHeadlineDetail> headlineDetail =
+        switch (findingType) {
           case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE, SHARED_DESTINATION ->
               fact.map(FindingHeadlineDetail.SourceFile::new);
           case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
-              fact.map(FindingHeadlineDetail.Declaration::new);
-          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingHeadlineDetail.Ability::new);
-          case OTHER_BUILDER -> fact.map(FindingHeadlineDetail.Builder::new);
+              fact.map(FindingHeadlineDetail.ChangedDeclaration::new);
+          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingHeadlineDetail.NewCapability::new);
+          case OTHER_BUILDER -> fact.map(FindingHeadlineDetail.BuilderName::new);
           case NOT_CHECKED -> fact.map(FindingHeadlineDetail.Remark::new);
           case UNNAMED -> Optional.of(new FindingHeadlineDetail.Remark(what));
           default ->
               namesake
                   .<FindingHeadlineDetail>map(FindingHeadlineDetail.SourceFile::new)
                   .or(() -> fact.map(FindingHeadlineDetail.AddedLine::new))
-                  .or(() -> explainedBy.map(FindingHeadlineDetail.ExplainedBy::new));
+                  .or(() -> explainedBy.map(FindingHeadlineDetail.ExplainingRule::new));
         };
-    List<ArchiveDifference> lines =
+    List<ArchiveDifference> archiveDifferences =
         differences.stream()
-            .map(one ->
-                new ArchiveDifference(member, one.kind, one.place, one.hosted, one.made, one.lines))
+            .map(difference ->
+                new ArchiveDifference(
+                    member,
+                    difference.kind,
+                    difference.place,
+                    difference.hosted,
+                    difference.made,
+                    difference.lines))
             .toList();
     return new VerificationFinding(
-        kind, concern, member, typed, hosted, made, lines, excerpt, code, identity);
+        findingType,
+        concern,
+        member,
+        headlineDetail,
+        hosted,
+        made,
+        archiveDifferences,
+        excerpt,
+        code,
+        identity);
   }
 }

@@ -16,35 +16,37 @@ import org.asaman.proof.policy.WheelWithPolicyDecisions;
 /// Reports each release while a run goes on.
 record VerificationProgressReporter(ProgressListener listener, VerificationPolicy policy) {
   /// Shows a finding before the rebuilds, which may take minutes.
-  void screened(Stream<WheelVerificationResult> wheels) {
-    wheels
-        .map(policy::decide)
-        .filter(wheel -> wheel.fails() && wheel.accepted().findAny().isEmpty())
+  void reportQuickCheckFailure(Stream<WheelVerificationResult> results) {
+    results
+        .map(policy::evaluate)
+        .filter(decision -> decision.fails() && decision.acceptedViolations().findAny().isEmpty())
         .map(WheelWithPolicyDecisions::result)
-        .filter(wheel -> wheel.outcome().word() == VerificationResultLabel.UNEXPLAINED)
+        .filter(result -> result.wheelComparison().label() == VerificationResultLabel.UNEXPLAINED)
         .findFirst()
-        .map(wheel ->
-            new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
+        .map(result ->
+            new ProgressEvent.Note(
+                result.displayName() + " is unexplained so far: " + result.summary()))
         .ifPresent(listener::onEvent);
   }
 
   /// Reports the worst result of a release, and returns all. The rebuild of a build record reports
   /// itself.
-  List<WheelVerificationResult> finished(
+  List<WheelVerificationResult> reportFinishedRelease(
       ReleaseVerificationPlan plan, List<WheelVerificationResult> results) {
-    if (plan.recorded().isEmpty()) {
-      Set<VerificationResultLabel> words = EnumSet.noneOf(VerificationResultLabel.class);
-      results.forEach(wheel -> words.add(wheel.outcome().word()));
-      results.forEach(
-          wheel -> wheel.repository().map(GitRepositoryCheckResult::word).ifPresent(words::add));
-      listener.onEvent(event(plan.release(), VerificationResultLabel.mostSevere(words)));
+    if (plan.rebuildRequest().isEmpty()) {
+      Set<VerificationResultLabel> labels = EnumSet.noneOf(VerificationResultLabel.class);
+      results.forEach(result -> labels.add(result.wheelComparison().label()));
+      results.forEach(result ->
+          result.repositoryCheck().map(GitRepositoryCheckResult::label).ifPresent(labels::add));
+      listener.onEvent(
+          createFinishedEvent(plan.release(), VerificationResultLabel.mostSevere(labels)));
     }
     return results;
   }
 
-  static ProgressEvent event(Release release, VerificationResultLabel word) {
+  static ProgressEvent createFinishedEvent(Release release, VerificationResultLabel label) {
     ProgressEvent.Outcome outcome =
-        switch (word) {
+        switch (label) {
           case MATCH, REPACKED, EQUIVALENT, COMPILED, TRACED -> ProgressEvent.Outcome.REPRODUCIBLE;
           case DIFFERS -> ProgressEvent.Outcome.DIFFERENT;
           default -> ProgressEvent.Outcome.FAILED;
@@ -52,6 +54,6 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
     return new ProgressEvent.Finished(
         release.displayName(),
         outcome,
-        word == VerificationResultLabel.DIFFERS ? "" : word.toString());
+        label == VerificationResultLabel.DIFFERS ? "" : label.toString());
   }
 }

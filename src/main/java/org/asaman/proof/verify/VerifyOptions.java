@@ -10,51 +10,55 @@ import org.asaman.proof.policy.VerificationPolicy;
 
 /// How a [WheelVerificationService] works.
 ///
-/// @param program its name and version
-/// @param request the input files, indexes, interpreters and sandbox
-/// @param quick whether wheels are only compared with their source distributions, and not rebuilt
-/// @param allPlatforms whether wheels for other systems and Pythons are compared too
-/// @param machineCode whether to prove machine code with the publisher's compiler
-/// @param namesResult whether `--require` or its setting is given, also with the default value
-/// @param tries how many recipes are tried for one wheel
+/// @param asamanVersion its name and version
+/// @param buildRequest the input files, indexes, interpreters and sandbox
+/// @param isQuickCheck whether wheels are only compared with their source distributions, and not
+///   rebuilt
+/// @param checksAllPlatforms whether wheels for other systems and Pythons are compared too
+/// @param checksMachineCode whether to prove machine code with the publisher's compiler
+/// @param hasExplicitRequireOption whether `--require` or its setting is given, also with the
+///   default value
+/// @param maxBuildAttempts how many recipes are tried for one wheel
 public record VerifyOptions(
-    String program,
-    BuildRequest request,
-    GroupAndExtraSelection selection,
-    PublishedDistributionFetcher.Kind kind,
-    boolean quick,
-    boolean allPlatforms,
-    boolean machineCode,
-    boolean namesResult,
-    int tries,
-    LocalRebuildPolicy rebuild,
-    Optional<TrustedBuildersConfig> trust,
+    String asamanVersion,
+    BuildRequest buildRequest,
+    GroupAndExtraSelection groupsAndExtras,
+    PublishedDistributionFetcher.WheelFilter wheelKind,
+    boolean isQuickCheck,
+    boolean checksAllPlatforms,
+    boolean checksMachineCode,
+    boolean hasExplicitRequireOption,
+    int maxBuildAttempts,
+    LocalRebuildPolicy rebuildPolicy,
+    Optional<TrustedBuildersConfig> trustedBuilders,
     VerificationPolicy policy) {
-  public static final int TRIES = 24;
+  public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
 
   /// Whether `verify wheels` also compiles the packages that `only-binary` names.
-  boolean compilesPublishedWheels() {
-    return machineCode || namesResult || policy.strictness() != VerificationStrictness.DEFAULT;
+  boolean compilesOnlyBinaryPackages() {
+    return checksMachineCode
+        || hasExplicitRequireOption
+        || policy.strictness() != VerificationStrictness.DEFAULT;
   }
 
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
   /// trusts.
-  public static VerifyOptions ofServer(
-      String program,
-      BuildRequest request,
-      GroupAndExtraSelection selection,
-      boolean machineCode,
+  public static VerifyOptions forServer(
+      String asamanVersion,
+      BuildRequest buildRequest,
+      GroupAndExtraSelection groupsAndExtras,
+      boolean checksMachineCode,
       VerificationPolicy policy) {
     return new VerifyOptions(
-        program,
-        request,
-        selection,
-        PublishedDistributionFetcher.Kind.BEST,
+        asamanVersion,
+        buildRequest,
+        groupsAndExtras,
+        PublishedDistributionFetcher.WheelFilter.BEST,
         false,
         false,
-        machineCode,
+        checksMachineCode,
         true,
-        TRIES,
+        DEFAULT_MAX_BUILD_ATTEMPTS,
         LocalRebuildPolicy.ALWAYS,
         Optional.empty(),
         policy);

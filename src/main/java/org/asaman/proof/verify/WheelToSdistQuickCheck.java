@@ -35,31 +35,36 @@ import org.asaman.proof.tree.WheelFileTree;
 /// Fetches wheels and their source distributions, and compares them without a build.
 final class WheelToSdistQuickCheck {
   /// Each comparison holds the list of a source distribution in memory.
-  private static final int COMPARISONS_AT_ONCE = 2;
+  private static final int MAX_CONCURRENT_COMPARISONS = 2;
 
-  private final PublishedDistributionFetcher hosted;
+  private final PublishedDistributionFetcher fetcher;
   private final DiskCacheStore store;
   private final QuickCheckResultCache cache;
-  private final Semaphore comparing = new Semaphore(COMPARISONS_AT_ONCE);
+  private final Semaphore comparisonPermits = new Semaphore(MAX_CONCURRENT_COMPARISONS);
 
-  WheelToSdistQuickCheck(PublishedDistributionFetcher hosted, String program) {
-    this.hosted = hosted;
-    this.store = hosted.store();
-    this.cache = new QuickCheckResultCache(store, program);
+  WheelToSdistQuickCheck(PublishedDistributionFetcher fetcher, String asamanVersion) {
+    this.fetcher = fetcher;
+    this.store = fetcher.store();
+    this.cache = new QuickCheckResultCache(store, asamanVersion);
   }
 
-  private record Source(String filename, Digest content) {}
+  private record FetchedSdist(String filename, Digest digest) {}
 
-  /// @param published the SHA-256 of the index's wheel of this name
-  private record Fetched(
-      WheelName name, Path file, String sha256, Optional<String> published, Source source) {}
+  /// @param publishedSha256 the SHA-256 of the index's wheel of this name
+  private record FetchedWheel(
+      WheelName name,
+      Path file,
+      String sha256,
+      Optional<String> publishedSha256,
+      FetchedSdist sdist) {}
 
   /// The result of an earlier run; it needs no index.
-  Optional<WheelVerificationResult> cached(WheelToVerify original) {
-    return original instanceof WheelToVerify.Published wheel
+  Optional<WheelVerificationResult> findCachedResult(WheelToVerify target) {
+    return target instanceof WheelToVerify.Published wheel
         ? cache
             .find(wheel)
-            .map(outcome -> result(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome))
+            .map(outcome ->
+                createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome))
         : Optional.empty();
   }
 
@@ -67,138 +72,150 @@ final class WheelToSdistQuickCheck {
   Map<WheelToVerify, WheelVerificationResult> check(List<WheelToVerify> wheels)
       throws InterruptedException {
     Map<WheelToVerify, WheelVerificationResult> results = new LinkedHashMap<>();
-    Map<WheelToVerify, Fetched> fetched = new LinkedHashMap<>();
+    Map<WheelToVerify, FetchedWheel> fetchedWheels = new LinkedHashMap<>();
     for (WheelToVerify wheel : wheels) {
       try {
-        fetched.put(wheel, fetch(wheel));
+        fetchedWheels.put(wheel, fetchWheelAndSdist(wheel));
       } catch (AsamanException e) {
-        results.put(wheel, failed(wheel, e.problem()));
+        results.put(wheel, createErrorResult(wheel, e.problem()));
       }
     }
-    Map<Source, SdistFileTree> sources = new HashMap<>();
-    Map<Source, StaticallyAnalyzedProject> projects = new HashMap<>();
-    comparing.acquire();
+    Map<FetchedSdist, SdistFileTree> openSdists = new HashMap<>();
+    Map<FetchedSdist, StaticallyAnalyzedProject> projects = new HashMap<>();
+    comparisonPermits.acquire();
     try {
-      fetched.forEach((wheel, files) -> {
+      fetchedWheels.forEach((wheel, fetchedWheel) -> {
         try {
           results.put(
               wheel,
               compare(
-                  files,
-                  source ->
+                  fetchedWheel,
+                  sdist ->
                       projects.computeIfAbsent(
-                          source,
+                          sdist,
                           _ ->
-                              StaticallyAnalyzedProject.read(
-                                  sources.computeIfAbsent(
-                                      source,
+                              StaticallyAnalyzedProject.analyze(
+                                  openSdists.computeIfAbsent(
+                                      sdist,
                                       _ ->
                                           SdistFileTree.read(
-                                              source.filename(),
-                                              store.verifiedPath(source.content()),
+                                              sdist.filename(),
+                                              store.verifiedPath(sdist.digest()),
                                               store)),
-                                  files.name().release()))));
+                                  fetchedWheel.name().release()))));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
           results.put(
-              wheel, failed(wheel, VerificationErrorClassification.problemOf(wheel.release(), e)));
+              wheel,
+              createErrorResult(
+                  wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e)));
         }
       });
     } finally {
-      comparing.release();
-      sources.values().forEach(SdistFileTree::close);
+      comparisonPermits.release();
+      openSdists.values().forEach(SdistFileTree::close);
     }
     return results;
   }
 
-  private Fetched fetch(WheelToVerify original) {
-    ProjectName project = original.release().name();
-    PublishedDistributionFetcher.Files files = hosted.find(original);
-    DistributionFile sdist = files.sdist();
-    Source source =
-        new Source(
+  private FetchedWheel fetchWheelAndSdist(WheelToVerify target) {
+    ProjectName project = target.release().name();
+    PublishedDistributionFetcher.WheelAndSdist indexFiles = fetcher.findWheelAndSdist(target);
+    DistributionFile sdist = indexFiles.sdist();
+    FetchedSdist fetchedSdist =
+        new FetchedSdist(
             sdist.filename(),
             sdist
                 .sha256()
                 .flatMap(store::findBySha256)
-                .orElseGet(() -> hosted.fetch(project, sdist)));
-    if (original instanceof WheelToVerify.OnDisk wheel) {
+                .orElseGet(() -> fetcher.download(project, sdist)));
+    if (target instanceof WheelToVerify.OnDisk wheel) {
       // A copy cannot change between hashing and comparing.
-      Digest copy = store.putFile(wheel.path());
-      return new Fetched(
-          wheel.name(), store.verifiedPath(copy), copy.hash(), hosted.sha256(wheel), source);
+      Digest copyDigest = store.putFile(wheel.path());
+      return new FetchedWheel(
+          wheel.name(),
+          store.verifiedPath(copyDigest),
+          copyDigest.hash(),
+          fetcher.findExpectedSha256(wheel),
+          fetchedSdist);
     }
-    DistributionFile wheel = files.wheel().orElseThrow();
-    Digest content = hosted.fetch(project, wheel);
-    return new Fetched(
+    DistributionFile wheel = indexFiles.wheel().orElseThrow();
+    Digest wheelDigest = fetcher.download(project, wheel);
+    return new FetchedWheel(
         WheelName.parse(wheel.filename()),
-        store.verifiedPath(content),
-        content.hash(),
-        Optional.of(content.hash()),
-        source);
+        store.verifiedPath(wheelDigest),
+        wheelDigest.hash(),
+        Optional.of(wheelDigest.hash()),
+        fetchedSdist);
   }
 
   private WheelVerificationResult compare(
-      Fetched wheel, Function<Source, StaticallyAnalyzedProject> projects) {
-    WheelToVerify.Published pair =
+      FetchedWheel wheel, Function<FetchedSdist, StaticallyAnalyzedProject> projectLoader) {
+    WheelToVerify.Published cacheKey =
         new WheelToVerify.Published(
-            wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.source().content().hash()));
+            wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
     QuickCheckResult outcome =
         cache
-            .find(pair)
+            .find(cacheKey)
             .orElseGet(() -> {
-              StaticallyAnalyzedProject source = projects.apply(wheel.source());
-              try (WheelFileTree files = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-                files
-                    .content(files.infoFolder(wheel.name().release()) + "METADATA")
+              StaticallyAnalyzedProject project = projectLoader.apply(wheel.sdist());
+              try (WheelFileTree wheelFiles =
+                  new WheelFileTree(wheel.name().fileName(), wheel.file())) {
+                wheelFiles
+                    .readBytes(
+                        wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
                     .ifPresent(metadata ->
-                        UnlistedDependencyFinder.remember(
+                        UnlistedDependencyFinder.cacheRequiresDist(
                             store, wheel.sha256(), PackageMetadataHeaders.parse(metadata)));
-                return cache.keep(pair, WheelToSdistComparer.compare(wheel.name(), files, source));
+                return cache.put(
+                    cacheKey, WheelToSdistComparer.compare(wheel.name(), wheelFiles, project));
               }
             });
-    return ifPublished(
-        result(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome), wheel.published());
+    return failUnlessPublished(
+        createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
+        wheel.publishedSha256());
   }
 
-  private static WheelVerificationResult result(
-      DistributionFileId wheel, QuickCheckResult outcome) {
-    return WheelVerificationResult.of(wheel, outcome).with(WheelPublicationInfo.Status.PUBLISHED);
+  private static WheelVerificationResult createResult(
+      DistributionFileId wheelId, QuickCheckResult outcome) {
+    return WheelVerificationResult.of(wheelId, outcome)
+        .withPublicationStatus(WheelPublicationInfo.Status.PUBLISHED);
   }
 
   /// Another file than the published one never passes: its machine code could be anything.
-  private static WheelVerificationResult ifPublished(
-      WheelVerificationResult wheel, Optional<String> published) {
-    if (published.equals(Optional.of(wheel.artifact().sha256()))) {
-      return wheel;
+  private static WheelVerificationResult failUnlessPublished(
+      WheelVerificationResult result, Optional<String> publishedSha256) {
+    if (publishedSha256.equals(Optional.of(result.artifact().sha256()))) {
+      return result;
     }
-    String remark = WheelPublicationInfo.mismatch(published);
-    return wheel
-        .with(
+    String mismatchMessage = WheelPublicationInfo.formatMismatchMessage(publishedSha256);
+    return result
+        .withWheelComparison(
             WheelToSdistStageResult.of(
-                published.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
-                remark,
+                publishedSha256.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+                mismatchMessage,
                 List.of(),
-                List.of(remark),
-                wheel.outcome().withoutNotes()))
-        .with(WheelPublicationInfo.Status.ALTERED);
+                List.of(mismatchMessage),
+                result.wheelComparison().findingsWithoutNotes()))
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
-  WheelVerificationResult failed(WheelToVerify original, Problem problem) {
+  WheelVerificationResult createErrorResult(WheelToVerify target, Problem problem) {
     WheelVerificationResult failure =
-        VerificationErrorClassification.of(problem)
-            .resultOf(original.release(), ProblemFormatter.lines(problem));
+        VerificationErrorClassification.classify(problem)
+            .toVerificationResult(target.release(), ProblemFormatter.lines(problem));
     DistributionFileId artifact =
-        switch (original) {
+        switch (target) {
           case WheelToVerify.Published wheel -> DistributionFileId.of(wheel.name(), wheel.sha256());
           case WheelToVerify.OnDisk wheel ->
               DistributionFileId.of(wheel.name(), wheel.digest().hash());
           case WheelToVerify.ByRecipe _ -> failure.artifact();
         };
     WheelVerificationResult result =
-        WheelVerificationResult.of(artifact, failure.outcome()).with(failure.publication());
+        WheelVerificationResult.of(artifact, failure.wheelComparison())
+            .withPublication(failure.publication());
     try {
-      return original instanceof WheelToVerify.OnDisk wheel && !problem.isTransient()
-          ? ifPublished(result, hosted.sha256(wheel))
+      return target instanceof WheelToVerify.OnDisk wheel && !problem.isTransient()
+          ? failUnlessPublished(result, fetcher.findExpectedSha256(wheel))
           : result;
     } catch (AsamanException _) {
       return result; // it already says what is wrong with the index

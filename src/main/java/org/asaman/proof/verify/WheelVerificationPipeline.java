@@ -31,19 +31,19 @@ import org.asaman.proof.policy.PolicyDecisionStatus;
 /// The checks in their order: screen, rebuild, compare with the commit. The wheels of a lock, of a
 /// server and of build records all go through [#run].
 ///
-/// @param sources present with `--repository`
+/// @param repositoryCheckRunner present with `--repository`
 record WheelVerificationPipeline(
-    PublishedDistributionFetcher index,
-    WheelToSdistQuickCheck screens,
-    RebuildCheckResultProvider rebuilds,
-    WheelWithBuildRecordVerifier records,
-    Optional<GitRepositoryCheckRunner> sources,
+    PublishedDistributionFetcher fetcher,
+    WheelToSdistQuickCheck quickCheck,
+    RebuildCheckResultProvider rebuildProvider,
+    WheelWithBuildRecordVerifier buildRecordVerifier,
+    Optional<GitRepositoryCheckRunner> repositoryCheckRunner,
     VerifyOptions options,
-    ProgressListener warnings) {
-  private static final int DOWNLOADS_AT_ONCE = 8;
+    ProgressListener warningListener) {
+  private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
   /// How the link from the sdist to a published wheel is checked.
-  enum Depth {
+  enum CheckMode {
     /// By the screen, or by a rebuild that is already known.
     SCREEN,
     /// By the screen alone. A known rebuild would fail the wheel for its bundled libraries.
@@ -54,229 +54,264 @@ record WheelVerificationPipeline(
     /// A server cannot build it. It stays unknown, as a server offers only what was rebuilt.
     OTHER_SYSTEM;
 
-    boolean needsScreen() {
+    boolean needsQuickCheck() {
       return this == SCREEN || this == SCREEN_ONLY;
     }
   }
 
   List<WheelVerificationResult> run(
       List<ReleaseVerificationPlan> plans,
-      Function<WheelToVerify, Depth> depth,
+      Function<WheelToVerify, CheckMode> checkModeSelector,
       ProgressListener listener)
       throws InterruptedException {
-    return run(plans, depth, UnaryOperator.identity(), listener);
+    return run(plans, checkModeSelector, UnaryOperator.identity(), listener);
   }
 
-  /// Runs the checks. `afterScreen` may change the result of each screen before it is shown.
+  /// Runs the checks. `adjustQuickResult` may change the result of each screen before it is shown.
   List<WheelVerificationResult> run(
       List<ReleaseVerificationPlan> plans,
-      Function<WheelToVerify, Depth> depth,
-      UnaryOperator<WheelVerificationResult> afterScreen,
+      Function<WheelToVerify, CheckMode> checkModeSelector,
+      UnaryOperator<WheelVerificationResult> adjustQuickResult,
       ProgressListener listener)
       throws InterruptedException {
     VerificationProgressReporter progress =
         new VerificationProgressReporter(listener, options.policy());
 
     // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
-    Map<WheelToVerify, WheelVerificationResult> screened = new ConcurrentHashMap<>();
-    List<List<WheelToVerify>> unscreened =
+    Map<WheelToVerify, WheelVerificationResult> quickResults = new ConcurrentHashMap<>();
+    List<List<WheelToVerify>> pendingWheelsByPlan =
         ParallelTasks.mapIo(
             plans,
             plan -> {
               List<WheelToVerify> wheels = new ArrayList<>(plan.wheels());
-              wheels.removeIf(
-                  wheel -> !depth.apply(wheel).needsScreen() && !rebuilds.searchesHere(wheel));
+              wheels.removeIf(wheel ->
+                  !checkModeSelector.apply(wheel).needsQuickCheck()
+                      && !rebuildProvider.needsLocalRecipeSearch(wheel));
               wheels.forEach(wheel ->
-                  screens
-                      .cached(wheel)
-                      .map(afterScreen)
-                      .ifPresent(result -> screened.put(wheel, result)));
-              wheels.removeIf(screened::containsKey);
+                  quickCheck
+                      .findCachedResult(wheel)
+                      .map(adjustQuickResult)
+                      .ifPresent(result -> quickResults.put(wheel, result)));
+              wheels.removeIf(quickResults::containsKey);
               return wheels;
             });
-    LargeDownloadNotice.of(unscreened, index).ifPresent(listener::onEvent);
-    List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
-    ParallelTasks.InterruptibleFunction<Integer, ReleaseVerificationPlan> screen =
+    LargeDownloadNotice.forWheels(pendingWheelsByPlan, fetcher).ifPresent(listener::onEvent);
+    List<Integer> planIndexes = IntStream.range(0, plans.size()).boxed().toList();
+    ParallelTasks.InterruptibleFunction<Integer, ReleaseVerificationPlan> runQuickCheck =
         i -> {
-          screens
-              .check(unscreened.get(i))
-              .forEach((wheel, result) -> screened.put(wheel, afterScreen.apply(result)));
+          quickCheck
+              .check(pendingWheelsByPlan.get(i))
+              .forEach((wheel, result) -> quickResults.put(wheel, adjustQuickResult.apply(result)));
           JvmHeapTrimmer.trim();
           return plans.get(i);
         };
 
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
-    IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> rebuilt = new IdentityHashMap<>();
+    IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> resultsByRebuildRequest =
+        new IdentityHashMap<>();
     ParallelTasks.InterruptibleFunction<ReleaseVerificationPlan, List<WheelVerificationResult>>
-        check = plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
-    if (options.quick()) {
-      return joined(ParallelTasks.map(DOWNLOADS_AT_ONCE, all, i -> check.apply(screen.apply(i))));
+        verifyAndReport =
+            plan ->
+                progress.reportFinishedRelease(
+                    plan,
+                    verifyRelease(plan, quickResults, resultsByRebuildRequest, checkModeSelector));
+    if (options.isQuickCheck()) {
+      return flatten(
+          ParallelTasks.map(
+              MAX_CONCURRENT_DOWNLOADS,
+              planIndexes,
+              i -> verifyAndReport.apply(runQuickCheck.apply(i))));
     }
-    for (ReleaseVerificationPlan plan : ParallelTasks.map(DOWNLOADS_AT_ONCE, all, screen)) {
-      progress.screened(
+    for (ReleaseVerificationPlan plan :
+        ParallelTasks.map(MAX_CONCURRENT_DOWNLOADS, planIndexes, runQuickCheck)) {
+      progress.reportQuickCheckFailure(
           plan.wheels().stream()
-              .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
-              .flatMap(wheel -> Stream.ofNullable(screened.get(wheel))));
+              .filter(wheel -> rebuildProvider.cache().findLatest(wheel).isEmpty())
+              .flatMap(wheel -> Stream.ofNullable(quickResults.get(wheel))));
     }
 
     // Wheels with a build record are rebuilt together, as `asaman build` built them.
-    List<WheelRebuildRequest> recorded =
-        plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
-    if (!recorded.isEmpty()) {
-      rebuilt.putAll(records.rebuild(recorded));
+    List<WheelRebuildRequest> rebuildRequests =
+        plans.stream().flatMap(plan -> plan.rebuildRequest().stream()).toList();
+    if (!rebuildRequests.isEmpty()) {
+      resultsByRebuildRequest.putAll(buildRecordVerifier.verifyAll(rebuildRequests));
     }
-    return joined(
+    return flatten(
         SlowestReleaseFirstScheduler.run(
-            options.request().settings().jobs(), plans, index.store(), check));
+            options.buildRequest().settings().jobs(), plans, fetcher.store(), verifyAndReport));
   }
 
   /// Only the screen, whatever else is known of these wheels.
-  List<WheelVerificationResult> screen(List<ReleaseVerificationPlan> plans)
+  List<WheelVerificationResult> runQuickChecksOnly(List<ReleaseVerificationPlan> plans)
       throws InterruptedException {
-    return joined(
+    return flatten(
         ParallelTasks.map(
-            DOWNLOADS_AT_ONCE,
+            MAX_CONCURRENT_DOWNLOADS,
             plans,
             plan ->
                 Stream.concat(
-                        plan.settled().stream(), screens.check(plan.wheels()).values().stream())
+                        plan.knownResults().stream(),
+                        quickCheck.check(plan.wheels()).values().stream())
                     .toList()));
   }
 
-  private static List<WheelVerificationResult> joined(
-      List<List<WheelVerificationResult>> releases) {
-    return releases.stream().flatMap(List::stream).toList();
+  private static List<WheelVerificationResult> flatten(
+      List<List<WheelVerificationResult>> resultsByRelease) {
+    return resultsByRelease.stream().flatMap(List::stream).toList();
   }
 
   /// Gives each wheel of a release its outcome, and then compares its source with the commit.
-  private List<WheelVerificationResult> check(
+  private List<WheelVerificationResult> verifyRelease(
       ReleaseVerificationPlan plan,
-      Map<WheelToVerify, WheelVerificationResult> screened,
-      Map<WheelRebuildRequest, WheelVerificationResult> rebuilt,
-      Function<WheelToVerify, Depth> depth)
+      Map<WheelToVerify, WheelVerificationResult> quickResults,
+      Map<WheelRebuildRequest, WheelVerificationResult> resultsByRebuildRequest,
+      Function<WheelToVerify, CheckMode> checkModeSelector)
       throws InterruptedException {
     List<WheelVerificationResult> results = new ArrayList<>();
     for (WheelVerificationResult result :
-        plan.recorded().map(rebuilt::get).map(List::of).orElse(plan.settled())) {
+        plan.rebuildRequest()
+            .map(resultsByRebuildRequest::get)
+            .map(List::of)
+            .orElse(plan.knownResults())) {
       // Without a published wheel, the lock or the build record names the sdist.
-      boolean fromSdist =
-          result.has(MismatchOrFailureCause.NO_WHEEL)
-              || (plan.recorded().filter(WheelRebuildRequest::isFromIndex).isPresent()
-                  && !result.has(MismatchOrFailureCause.OTHER_INPUTS));
+      boolean isBuiltFromSdist =
+          result.hasCause(MismatchOrFailureCause.NO_WHEEL)
+              || (plan.rebuildRequest().filter(WheelRebuildRequest::isFromIndex).isPresent()
+                  && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS));
       results.add(
-          fromSdist && sources.isPresent()
-              ? result.withSource(sources.get().ofSource(plan.dependency()))
+          isBuiltFromSdist && repositoryCheckRunner.isPresent()
+              ? result.withCommitComparison(
+                  repositoryCheckRunner.get().checkSdists(plan.dependency()))
               : result);
     }
-    PerReleaseRebuildCache siblings = new PerReleaseRebuildCache();
+    PerReleaseRebuildCache releaseCache = new PerReleaseRebuildCache();
     for (WheelToVerify wheel : plan.wheels()) {
       WheelVerificationResult result =
-          outcome(wheel, Optional.ofNullable(screened.get(wheel)), depth.apply(wheel), siblings);
+          verifyWheel(
+              wheel,
+              Optional.ofNullable(quickResults.get(wheel)),
+              checkModeSelector.apply(wheel),
+              releaseCache);
       results.add(
-          sources.isPresent() ? result.withSource(sources.get().ofWheel(wheel, result)) : result);
+          repositoryCheckRunner.isPresent()
+              ? result.withCommitComparison(repositoryCheckRunner.get().checkWheel(wheel, result))
+              : result);
     }
-    return results.stream().map(plan::describe).toList();
+    return results.stream().map(plan::addLocationAndYankReason).toList();
   }
 
-  private WheelVerificationResult outcome(
+  private WheelVerificationResult verifyWheel(
       WheelToVerify wheel,
-      Optional<WheelVerificationResult> screened,
-      Depth depth,
-      PerReleaseRebuildCache siblings)
+      Optional<WheelVerificationResult> quickResult,
+      CheckMode checkMode,
+      PerReleaseRebuildCache releaseCache)
       throws InterruptedException {
     // A second download must not hide that the index sent other bytes than it lists.
-    if (screened.filter(WheelVerificationResult::isAltered).isPresent()
+    if (quickResult.filter(WheelVerificationResult::isAltered).isPresent()
         && wheel instanceof WheelToVerify.Published published
-        && index.store().findBySha256(published.sha256()).isEmpty()) {
-      return screened.orElseThrow();
+        && fetcher.store().findBySha256(published.sha256()).isEmpty()) {
+      return quickResult.orElseThrow();
     }
-    Optional<QuickCheckResult> screening = screened.flatMap(WheelVerificationResult::screening);
+    Optional<QuickCheckResult> quickCheckDetails =
+        quickResult.flatMap(WheelVerificationResult::quickCheck);
     try {
       WheelVerificationResult result =
-          switch (depth) {
-            case SCREEN -> withKnownRebuild(wheel, screened.orElseThrow());
-            case SCREEN_ONLY -> screened.orElseThrow();
-            case REBUILD -> rebuilds.check(wheel, siblings, screening);
-            case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, screening);
+          switch (checkMode) {
+            case SCREEN -> applyExistingRebuildResult(wheel, quickResult.orElseThrow());
+            case SCREEN_ONLY -> quickResult.orElseThrow();
+            case REBUILD -> rebuildProvider.check(wheel, releaseCache, quickCheckDetails);
+            case REBUILD_AGAIN ->
+                rebuildProvider.rebuildIgnoringCache(wheel, releaseCache, quickCheckDetails);
             case OTHER_SYSTEM ->
                 WheelVerificationResult.unknown(
-                    screened.orElseThrow().artifact(),
+                    quickResult.orElseThrow().artifact(),
                     "is for another system, which has to verify it"
-                        + (options.machineCode()
-                            ? "; " + MachineCodeEquivalenceReport.ONLY_X86_64
+                        + (options.checksMachineCode()
+                            ? "; " + MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE
                             : ""));
           };
-      if (result.has(MismatchOrFailureCause.BUILD_FAILS) && sources.isPresent()) {
-        result = fromCommit(wheel, result);
+      if (result.hasCause(MismatchOrFailureCause.BUILD_FAILS)
+          && repositoryCheckRunner.isPresent()) {
+        result = retryBuildFromCommit(wheel, result);
       }
-      return result.has(MismatchOrFailureCause.NO_SDIST)
-          ? withEarlierSdist(wheel, result)
-          : result.withScreening(screening);
+      return result.hasCause(MismatchOrFailureCause.NO_SDIST)
+          ? addLastVersionWithSdist(wheel, result)
+          : result.withQuickCheck(quickCheckDetails);
     } catch (AsamanException e) {
       throw e; // a fault of the run: those of a release are results already
     } catch (RuntimeException | StackOverflowError e) {
-      return screens.failed(wheel, VerificationErrorClassification.problemOf(wheel.release(), e));
+      return quickCheck.createErrorResult(
+          wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e));
     }
   }
 
   /// The commit takes the place of an sdist that does not build, unless builders must agree.
-  private WheelVerificationResult fromCommit(WheelToVerify wheel, WheelVerificationResult failed)
-      throws InterruptedException {
-    Optional<SourcePackage> commit = sources.orElseThrow().commit(wheel);
-    if (commit.isEmpty() || failed.votes().isPresent()) {
-      return failed;
+  private WheelVerificationResult retryBuildFromCommit(
+      WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
+    Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
+    if (commit.isEmpty() || failedResult.votes().isPresent()) {
+      return failedResult;
     }
-    WheelVerificationResult result = rebuilds.reproducer().reproduce(wheel, commit.get());
-    return result.has(MismatchOrFailureCause.FROM_COMMIT) ? result : failed;
+    WheelVerificationResult result =
+        rebuildProvider.rebuildVerifier().reproduce(wheel, commit.get());
+    return result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ? result : failedResult;
   }
 
   /// A rebuild takes the screen's place if it passes where the screen does not. A difference counts
   /// only if trusted builders found it, since other machines lack this cache.
-  private WheelVerificationResult withKnownRebuild(
-      WheelToVerify wheel, WheelVerificationResult screened) {
-    if (screened.isAltered()) {
-      return screened;
+  private WheelVerificationResult applyExistingRebuildResult(
+      WheelToVerify wheel, WheelVerificationResult quickResult) {
+    if (quickResult.isAltered()) {
+      return quickResult;
     }
-    WheelVerificationResult shared =
-        rebuilds
-            .ofBuilders(wheel)
-            .filter(
-                signed -> signed.result() == WheelMatchLevel.DIFFERS || improves(signed, screened))
-            .orElse(screened);
-    Optional<WheelVerificationResult> cached = rebuilds.cached(wheel);
-    cached
-        .filter(own -> own.result() == WheelMatchLevel.DIFFERS && fails(own) && !fails(shared))
-        .ifPresent(own ->
-            warnings.warn(
+    WheelVerificationResult resultWithoutLocalCache =
+        rebuildProvider
+            .findTrustedBuilderResult(wheel)
+            .filter(builderResult ->
+                builderResult.matchLevel() == WheelMatchLevel.DIFFERS
+                    || turnsFailureIntoPass(builderResult, quickResult))
+            .orElse(quickResult);
+    Optional<WheelVerificationResult> cachedResult = rebuildProvider.findCachedLocalResult(wheel);
+    cachedResult
+        .filter(localResult ->
+            localResult.matchLevel() == WheelMatchLevel.DIFFERS
+                && failsPolicy(localResult)
+                && !failsPolicy(resultWithoutLocalCache))
+        .ifPresent(localResult ->
+            warningListener.warn(
                 "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
-                    .formatted(own.subject(), own.summary())));
-    return cached.filter(own -> improves(own, shared)).orElse(shared);
+                    .formatted(localResult.displayName(), localResult.summary())));
+    return cachedResult
+        .filter(localResult -> turnsFailureIntoPass(localResult, resultWithoutLocalCache))
+        .orElse(resultWithoutLocalCache);
   }
 
-  private boolean improves(WheelVerificationResult rebuilt, WheelVerificationResult other) {
-    PolicyDecisionStatus before = options.policy().decide(other).wheel().ruling();
-    return before != PolicyDecisionStatus.PASSES
-        && before != PolicyDecisionStatus.ACCEPTED
-        && !fails(rebuilt);
+  private boolean turnsFailureIntoPass(
+      WheelVerificationResult rebuildResult, WheelVerificationResult currentResult) {
+    PolicyDecisionStatus currentStatus =
+        options.policy().evaluate(currentResult).wheelDecision().status();
+    return currentStatus != PolicyDecisionStatus.PASSES
+        && currentStatus != PolicyDecisionStatus.ACCEPTED
+        && !failsPolicy(rebuildResult);
   }
 
-  private boolean fails(WheelVerificationResult result) {
-    return options.policy().decide(result).fails();
+  private boolean failsPolicy(WheelVerificationResult result) {
+    return options.policy().evaluate(result).fails();
   }
 
-  private WheelVerificationResult withEarlierSdist(
+  private WheelVerificationResult addLastVersionWithSdist(
       WheelToVerify wheel, WheelVerificationResult result) {
     try {
-      return result.with(
+      return result.withPublication(
           result
               .publication()
-              .after(
+              .withLastVersionWithSdist(
                   wheel instanceof WheelToVerify.Published published
                       ? published.earlierSdist().map(Version::parse)
-                      : index.lastSdistBefore(wheel.release())));
+                      : fetcher.findLastVersionWithSdistBefore(wheel.release())));
     } catch (AsamanException e) {
-      return screens.failed(wheel, e.problem());
+      return quickCheck.createErrorResult(wheel, e.problem());
     }
   }
 }

@@ -59,12 +59,12 @@ public record WheelVerificationResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TrustedBuilderVotes> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
         Optional<LineLocation> listedAt,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuickCheckJson> contents,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GitRepositoryCheckResultJson> repository,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
         Optional<String> earlierSdist) {
-  private static final JsonMapper JSON =
+  private static final JsonMapper JSON_MAPPER =
       JsonMapper.builder()
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
           .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -73,82 +73,83 @@ public record WheelVerificationResultJson(
   /// A [QuickCheckResult].
   ///
   /// @param plan `exact` or `open`; results of older rules have none
-  public record Contents(
+  public record QuickCheckJson(
       VerificationResultLabel result,
       String summary,
       List<VerificationFindingJson> members,
       List<WheelMemberSource> origins,
       Optional<String> plan,
       Optional<List<VerificationFindingJson>> notes) {
-    static Contents of(QuickCheckResult outcome) {
-      return new Contents(
-          outcome.word(),
-          outcome.summary(),
-          VerificationFindingJson.write(outcome.withoutNotes()),
-          outcome.origins(),
-          Optional.of(outcome.openPlan() ? "open" : "exact"),
-          Optional.of(VerificationFindingJson.write(outcome.notes())));
+    static QuickCheckJson of(QuickCheckResult quickCheck) {
+      return new QuickCheckJson(
+          quickCheck.label(),
+          quickCheck.summary(),
+          VerificationFindingJson.fromFindings(quickCheck.findingsWithoutNotes()),
+          quickCheck.memberSources(),
+          Optional.of(quickCheck.hasDynamicFileList() ? "open" : "exact"),
+          Optional.of(VerificationFindingJson.fromFindings(quickCheck.notes())));
     }
 
-    QuickCheckResult outcome() {
+    QuickCheckResult toResult() {
       return new QuickCheckResult(
-          VerificationFindingJson.read(List.of(members, notes.orElse(List.of()))),
+          VerificationFindingJson.toFindings(List.of(members, notes.orElse(List.of()))),
           origins,
           !plan.equals(Optional.of("exact")));
     }
   }
 
-  public static WheelVerificationResultJson of(WheelVerificationResult wheel) {
-    DistributionFileId artifact = wheel.artifact();
+  public static WheelVerificationResultJson of(WheelVerificationResult wheelResult) {
+    DistributionFileId artifact = wheelResult.artifact();
     // The format has the screen's findings only in `contents`.
     WheelToSdistStageResult outcome =
-        wheel.outcome() instanceof QuickCheckResult screening
-            ? screening.with(List.of())
-            : wheel.outcome();
-    LocalRebuildSummary attempt = wheel.attempt();
-    WheelPublicationInfo publication = wheel.publication();
+        wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
+            ? quickCheck.withFindings(List.of())
+            : wheelResult.wheelComparison();
+    LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
+    WheelPublicationInfo publication = wheelResult.publication();
     return new WheelVerificationResultJson(
         artifact.name(),
         artifact.version(),
         artifact.filename(),
         artifact.sha256(),
-        outcome.result(),
+        outcome.matchLevel(),
         outcome.summary(),
-        outcome.timesCopied(),
-        Optional.of(outcome.noted()),
-        Optional.of(!wheel.isAltered())
+        outcome.timestampsCopied(),
+        Optional.of(outcome.passesWithNotes()),
+        Optional.of(!wheelResult.isAltered())
             .filter(_ ->
-                wheel.isAltered() || publication.status() == WheelPublicationInfo.Status.PUBLISHED),
-        attempt.recipe().map(RebuildRecipe::json),
+                wheelResult.isAltered()
+                    || publication.status() == WheelPublicationInfo.Status.PUBLISHED),
+        rebuildSummary.recipe().map(RebuildRecipe::toJson),
         outcome.causes(),
         outcome.remarks(),
-        VerificationFindingJson.write(outcome.findings()),
-        attempt.backend(),
-        attempt.tries(),
-        attempt.time().toMillis() / 1000.0,
+        VerificationFindingJson.fromFindings(outcome.findings()),
+        rebuildSummary.wheelGenerator(),
+        rebuildSummary.attemptCount(),
+        rebuildSummary.duration().toMillis() / 1000.0,
         publication.publisher(),
-        attempt.rebuilt(),
-        attempt.image(),
-        publication.uploaded(),
-        wheel.votes(),
-        wheel.listedAt(),
-        wheel.screening().map(Contents::of),
-        wheel.repository().map(GitRepositoryCheckResultJson::of),
-        publication.yanked(),
-        publication.earlierSdist().map(Version::toString));
+        rebuildSummary.rebuiltWheel(),
+        rebuildSummary.manylinuxImage(),
+        publication.uploadTime(),
+        wheelResult.votes(),
+        wheelResult.requirementLocation(),
+        wheelResult.quickCheck().map(QuickCheckJson::of),
+        wheelResult.repositoryCheck().map(GitRepositoryCheckResultJson::of),
+        publication.yankReason(),
+        publication.lastVersionWithSdist().map(Version::toString));
   }
 
-  public static String write(WheelVerificationResult wheel) {
-    return JSON.writeValueAsString(of(wheel));
+  public static String serialize(WheelVerificationResult wheelResult) {
+    return JSON_MAPPER.writeValueAsString(of(wheelResult));
   }
 
-  public static WheelVerificationResult read(String text) {
-    return JSON.readValue(text, WheelVerificationResultJson.class).typed();
+  public static WheelVerificationResult deserialize(String json) {
+    return JSON_MAPPER.readValue(json, WheelVerificationResultJson.class).toResult();
   }
 
-  private WheelVerificationResult typed() {
-    List<VerificationFinding> findings = VerificationFindingJson.read(List.of(members));
-    Optional<QuickCheckResult> screening = contents.map(Contents::outcome);
+  private WheelVerificationResult toResult() {
+    List<VerificationFinding> findings = VerificationFindingJson.toFindings(List.of(members));
+    Optional<QuickCheckResult> quickCheck = contents.map(QuickCheckJson::toResult);
     WheelToSdistStageResult outcome =
         result == WheelMatchLevel.UNKNOWN
             ? new CheckNotRunResult(summary, causes, detail, findings)
@@ -156,31 +157,31 @@ public record WheelVerificationResultJson(
                 result,
                 summary,
                 timesCopied,
-                noted.orElseGet(this::wasNoted),
+                noted.orElseGet(this::inferNotedFromSummary),
                 causes,
                 detail,
                 findings);
-    boolean onlyScreened =
+    boolean isQuickCheckOnly =
         outcome instanceof CheckNotRunResult
             && causes.contains(MismatchOrFailureCause.SCREENED_ONLY);
     return new WheelVerificationResult(
         new DistributionFileId(name, version, filename, sha256),
-        onlyScreened && screening.isPresent() ? screening.get() : outcome,
+        isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
         repository
-            .<SdistToCommitStageResult>map(GitRepositoryCheckResultJson::outcome)
+            .<SdistToCommitStageResult>map(GitRepositoryCheckResultJson::toResult)
             .orElse(new CheckNotRunResult("")),
-        screening,
+        quickCheck,
         new LocalRebuildSummary(
             backend,
-            recipe.filter(JsonNode::isObject).map(RebuildRecipe::of),
+            recipe.filter(JsonNode::isObject).map(RebuildRecipe::fromJson),
             rebuilt,
             image,
             tries,
             Duration.ofMillis(Math.round(seconds * 1000))),
         new WheelPublicationInfo(
             published
-                .map(same ->
-                    same
+                .map(matchesPublishedFile ->
+                    matchesPublishedFile
                         ? WheelPublicationInfo.Status.PUBLISHED
                         : WheelPublicationInfo.Status.ALTERED)
                 .orElse(WheelPublicationInfo.Status.NOT_ASKED),
@@ -194,7 +195,7 @@ public record WheelVerificationResultJson(
   }
 
   /// Migrates a result of rules 10 or earlier, which stored this only as the start of its summary.
-  private boolean wasNoted() {
+  private boolean inferNotedFromSummary() {
     return summary.startsWith("passes with notes; otherwise ")
         || summary.startsWith("inert files differ; ");
   }

@@ -54,359 +54,396 @@ import org.asaman.proof.model.WheelPublicationInfo;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.VerificationRunResult;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
-import org.asaman.proof.verify.WheelVerificationPipeline.Depth;
+import org.asaman.proof.verify.WheelVerificationPipeline.CheckMode;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
 public record WheelVerificationService(
-    WheelBuildService service, VerifyOptions options, ProgressListener listener) {
+    WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
 
   /// The results of a run, and its targets after resolution.
-  public record Result(VerificationRunResult verification, VerifyTargets targets) {}
+  public record ResultWithTargets(VerificationRunResult verification, VerifyTargets targets) {}
 
   /// Checks all targets, and has the policy decide on each result.
-  public Result verify(VerifyTargets targets, SyncOutputCheckResults synced)
+  public ResultWithTargets verify(VerifyTargets targets, SyncOutputCheckResults syncOutput)
       throws InterruptedException {
-    checkUsage(targets, synced);
-    BuildRequest request = options.request();
+    validateOptions(targets, syncOutput);
+    BuildRequest request = options.buildRequest();
     List<WheelVerificationResult> results = new ArrayList<>();
-    VerificationCoverage coverage = synced.coverage();
-    Lazy<ExpectedBuildInputsFinder> locks =
-        new Lazy<>(() -> service.newExpectedInputsFinder(request, listener));
-    List<WheelWithoutBuildRecord> unrecorded = unrecorded(targets, locks);
-    for (WheelWithoutBuildRecord wheel : unrecorded) {
-      Optional<WheelVerificationResult> refusal = wheel.refusal();
-      if (refusal.isPresent()) {
-        targets = targets.without(wheel.wheel());
-        results.add(refusal.get());
+    VerificationCoverage coverage = syncOutput.coverage();
+    Lazy<ExpectedBuildInputsFinder> expectedInputsFinder =
+        new Lazy<>(() -> buildService.newExpectedInputsFinder(request, listener));
+    List<WheelWithoutBuildRecord> wheelsWithoutRecord =
+        findWheelsWithoutBuildRecord(targets, expectedInputsFinder);
+    for (WheelWithoutBuildRecord wheel : wheelsWithoutRecord) {
+      Optional<WheelVerificationResult> rejection = wheel.findLockViolation();
+      if (rejection.isPresent()) {
+        targets = targets.withoutWheel(wheel.wheel());
+        results.add(rejection.get());
       }
     }
-    if (targets.hasPublished()) {
-      if (!options.quick()
-          && (options.rebuild() == LocalRebuildPolicy.ALWAYS || options.trust().isEmpty())) {
-        service.requireSandbox(request);
+    if (targets.needsIndex()) {
+      if (!options.isQuickCheck()
+          && (options.rebuildPolicy() == LocalRebuildPolicy.ALWAYS
+              || options.trustedBuilders().isEmpty())) {
+        buildService.requireSandbox(request);
       }
-      try (WheelBuildService.RebuildSession builds =
-          builds(
+      try (WheelBuildService.RebuildSession session =
+          openRebuildSession(
               VerificationPythonFinder.Scope.allIf(
-                  !options.quick() || !targets.environments().isEmpty()))) {
-        VerifyTargets resolved = resolve(targets, builds);
-        targets = resolved;
-        PublishedWheelVerificationRunner run =
+                  !options.isQuickCheck() || !targets.environments().isEmpty()))) {
+        VerifyTargets resolvedTargets = resolveTargets(targets, session);
+        targets = resolvedTargets;
+        PublishedWheelVerificationRunner runner =
             new PublishedWheelVerificationRunner(
-                targets, builds, checks(builds), options, listener);
-        results.addAll(run.run(environment -> basePython(environment, builds)));
-        results.replaceAll(wheel ->
-            !wheel.isAltered() && resolved.isUnpublished(wheel.artifact())
-                ? wheel.with(WheelPublicationInfo.Status.NOT_YET)
-                : wheel);
+                targets, session, createPipeline(session), options, listener);
+        results.addAll(runner.run(environment -> findBaseInterpreter(environment, session)));
+        results.replaceAll(result ->
+            !result.isAltered() && resolvedTargets.isUnpublished(result.artifact())
+                ? result.withPublicationStatus(WheelPublicationInfo.Status.NOT_YET)
+                : result);
         coverage =
-            run.coverage(builds.inputs(), results)
-                .with(targets.diff().map(BaselineLockFileDiff::since), options.quick());
+            runner
+                .computeCoverage(session.inputs(), results)
+                .withBaselineAndQuickMode(
+                    targets.baselineDiff().map(BaselineLockFileDiff::loosenedSettings),
+                    options.isQuickCheck());
       }
     }
-    unrecorded.forEach(one -> results.replaceAll(one::mark));
-    results.addAll(0, targets.unknown());
-    results.addAll(0, synced.faults());
-    results.addAll(verifyOwnWheels(targets, synced, locks));
-    return new Result(options.policy().decide(onceEach(results), coverage), targets);
+    wheelsWithoutRecord.forEach(
+        wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::labelResultForSummary));
+    results.addAll(0, targets.unverifiableResults());
+    results.addAll(0, syncOutput.fileFailures());
+    results.addAll(verifyLocallyBuiltWheels(targets, syncOutput, expectedInputsFinder));
+    return new ResultWithTargets(
+        options.policy().evaluate(deduplicateResults(results), coverage), targets);
   }
 
-  private void checkUsage(VerifyTargets targets, SyncOutputCheckResults synced) {
+  private void validateOptions(VerifyTargets targets, SyncOutputCheckResults syncOutput) {
     throwUsageIf(
-        options.quick()
-            && (!targets.recorded().isEmpty()
-                || !synced.wheels().isEmpty()
-                || targets.originals().stream().anyMatch(WheelToVerify.ByRecipe.class::isInstance)),
+        options.isQuickCheck()
+            && (!targets.wheelsWithRecords().isEmpty()
+                || !syncOutput.wheels().isEmpty()
+                || targets.wheelsAndRecipes().stream()
+                    .anyMatch(WheelToVerify.ByRecipe.class::isInstance)),
         "recipes and wheels with a build record need a rebuild",
         Hint.of("leave out --quick"));
-    BuildRequest request = options.request();
+    BuildRequest request = options.buildRequest();
     throwUsageIf(
-        options.quick() && request.rootfs().isPresent(),
+        options.isQuickCheck() && request.rootfs().isPresent(),
         "--root is for builds, and --quick builds nothing",
         Hint.of("use one"));
     throwUsageIf(
-        options.allPlatforms() && !targets.environments().isEmpty(),
+        options.checksAllPlatforms() && !targets.environments().isEmpty(),
         "a virtual environment is for one platform",
         Hint.of("leave out --all-platforms, or name a lock file"));
   }
 
-  private List<WheelVerificationResult> verifyOwnWheels(
+  private List<WheelVerificationResult> verifyLocallyBuiltWheels(
       VerifyTargets targets,
-      SyncOutputCheckResults synced,
-      Supplier<ExpectedBuildInputsFinder> locks)
+      SyncOutputCheckResults syncOutput,
+      Supplier<ExpectedBuildInputsFinder> expectedInputsFinder)
       throws InterruptedException {
     List<WheelVerificationResult> results = new ArrayList<>();
-    if (!targets.recorded().isEmpty()) {
+    if (!targets.wheelsWithRecords().isEmpty()) {
       results.addAll(
           new WheelVerificationService(
-                  service, options, WheelBuildService.deduplicateMessages(listener))
-              .verifyRecorded(targets.recorded(), locks.get()));
+                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+              .verifyWheelsWithBuildRecord(
+                  targets.wheelsWithRecords(), expectedInputsFinder.get()));
     }
-    for (SyncedWheelsToVerify wheels : synced.wheels()) {
+    for (SyncedWheelsToVerify wheels : syncOutput.wheels()) {
       results.addAll(
           new WheelVerificationService(
-                  service, options, WheelBuildService.deduplicateMessages(listener))
-              .verifySynced(wheels));
+                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+              .verifySyncedWheels(wheels));
     }
     return results;
   }
 
-  private VerifyTargets resolve(VerifyTargets targets, WheelBuildService.RebuildSession builds) {
+  private VerifyTargets resolveTargets(
+      VerifyTargets targets, WheelBuildService.RebuildSession session) {
     VerifyTargetsResolver resolver = new VerifyTargetsResolver(targets);
-    resolver.resolve(builds, listener);
-    if (options.allPlatforms()) {
-      resolver.addOtherPlatforms(builds.inputs(), selection());
+    resolver.resolve(session, listener);
+    if (options.checksAllPlatforms()) {
+      resolver.addOtherPlatforms(session.inputs(), resolveGroupsAndExtras());
     }
     // In a full run, a package that now applies here too still needs its rebuild.
-    resolver.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
+    resolver.skipUnchanged(session, options.groupsAndExtras(), buildService.store(), listener);
     return resolver.build();
   }
 
-  private List<WheelVerificationResult> verifySynced(SyncedWheelsToVerify wheels)
+  private List<WheelVerificationResult> verifySyncedWheels(SyncedWheelsToVerify wheels)
       throws InterruptedException {
-    OnlyBinaryWheelCheckSelector onlyBinary =
-        new OnlyBinaryWheelCheckSelector(wheels.published(), options);
+    OnlyBinaryWheelCheckSelector onlyBinarySelector =
+        new OnlyBinaryWheelCheckSelector(wheels.publishedWheels(), options);
     // The project's own wheels are already rebuilt, so they need no search for other Pythons.
     VerificationPythonFinder.Scope pythonScope =
         VerificationPythonFinder.Scope.allIf(
-            options.policy().requiresRepository() || onlyBinary.rebuildsAny());
-    try (WheelBuildService.RebuildSession builds =
-        service.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
-      InstallableWheelFinder selector = selector(builds);
+            options.policy().requiresRepository() || onlyBinarySelector.needsAnyRebuild());
+    try (WheelBuildService.RebuildSession session =
+        buildService.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
+      InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans = new ArrayList<>();
-      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.Own> own = new IdentityHashMap<>();
-      for (SyncedWheelsToVerify.Own wheel : wheels.built()) {
-        plans.add(ReleaseVerificationPlan.of(wheel.build()));
-        own.put(wheel.build(), wheel);
+      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+          builtWheelsByRequest = new IdentityHashMap<>();
+      for (SyncedWheelsToVerify.LocallyBuiltWheel wheel : wheels.builtWheels()) {
+        plans.add(ReleaseVerificationPlan.forRebuildRequest(wheel.rebuildRequest()));
+        builtWheelsByRequest.put(wheel.rebuildRequest(), wheel);
       }
       plans.addAll(
           ParallelTasks.mapIo(
-              wheels.published(),
+              wheels.publishedWheels(),
               wheel ->
                   new LockedWheelVerificationPlanner(wheel)
-                      .plan(selector, options.policy().requiresRepository())));
+                      .createPlan(wheelFinder, options.policy().requiresRepository())));
 
-      List<WheelVerificationResult> settled =
-          plans.stream().flatMap(plan -> plan.settled().stream()).toList();
-      plans.removeIf(plan -> !plan.settled().isEmpty());
-      PublishedDistributionFetcher index =
-          new PublishedDistributionFetcher(service.store(), builds.index());
+      List<WheelVerificationResult> knownResults =
+          plans.stream().flatMap(plan -> plan.knownResults().stream()).toList();
+      plans.removeIf(plan -> !plan.knownResults().isEmpty());
+      PublishedDistributionFetcher fetcher =
+          new PublishedDistributionFetcher(buildService.store(), session.index());
       return Stream.concat(
-              checks(builds, own)
-                  .run(plans, onlyBinary::depth, onlyBinary::excuseMachineCode, listener)
+              createPipeline(session, builtWheelsByRequest)
+                  .run(
+                      plans,
+                      onlyBinarySelector::selectCheckMode,
+                      onlyBinarySelector::applyMachineCodeExemption,
+                      listener)
                   .stream(),
-              settled.stream())
-          .map(result -> onlyBinary.mark(result, plans, index))
+              knownResults.stream())
+          .map(result -> onlyBinarySelector.markIfPublished(result, plans, fetcher))
           .toList();
     }
   }
 
   /// Compares the published wheels of a synced project with their source distributions, as
   /// `--quick` does.
-  public List<WheelWithPolicyDecisions> screen(SyncedWheelsToVerify wheels)
+  public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(SyncedWheelsToVerify wheels)
       throws InterruptedException {
-    try (WheelBuildService.RebuildSession builds =
-        service.openRebuildSession(
+    try (WheelBuildService.RebuildSession session =
+        buildService.openRebuildSession(
             wheels.request(), wheels.input(), VerificationPythonFinder.Scope.TARGET, listener)) {
-      InstallableWheelFinder selector = selector(builds);
+      InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans =
           ParallelTasks.mapIo(
-              wheels.published(),
-              wheel -> new LockedWheelVerificationPlanner(wheel).plan(selector, false));
-      return checks(builds).screen(plans).stream().map(options.policy()::decide).toList();
+              wheels.publishedWheels(),
+              wheel -> new LockedWheelVerificationPlanner(wheel).createPlan(wheelFinder, false));
+      return createPipeline(session).runQuickChecksOnly(plans).stream()
+          .map(options.policy()::evaluate)
+          .toList();
     }
   }
 
-  private InstallableWheelFinder selector(WheelBuildService.RebuildSession builds) {
+  private InstallableWheelFinder createWheelFinder(WheelBuildService.RebuildSession session) {
     return new InstallableWheelFinder(
-        service.store(),
-        builds.index(),
-        builds.python(),
-        PublishedDistributionFetcher.Kind.BEST,
+        buildService.store(),
+        session.index(),
+        session.python(),
+        PublishedDistributionFetcher.WheelFilter.BEST,
         true);
   }
 
-  private static List<WheelWithoutBuildRecord> unrecorded(
-      VerifyTargets targets, Supplier<ExpectedBuildInputsFinder> locks) {
-    Map<Path, Boolean> outputs = new HashMap<>();
-    List<WheelWithoutBuildRecord> found = new ArrayList<>();
-    for (WheelToVerify original : targets.originals()) {
-      if (original instanceof WheelToVerify.OnDisk wheel
-          && outputs.computeIfAbsent(
+  private static List<WheelWithoutBuildRecord> findWheelsWithoutBuildRecord(
+      VerifyTargets targets, Supplier<ExpectedBuildInputsFinder> expectedInputsFinder) {
+    Map<Path, Boolean> isWheelhouseByDirectory = new HashMap<>();
+    List<WheelWithoutBuildRecord> wheelsWithoutRecord = new ArrayList<>();
+    for (WheelToVerify target : targets.wheelsAndRecipes()) {
+      if (target instanceof WheelToVerify.OnDisk wheel
+          && isWheelhouseByDirectory.computeIfAbsent(
               wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)
-          && !locks.get().isEmpty()) {
-        found.add(
+          && !expectedInputsFinder.get().isEmpty()) {
+        wheelsWithoutRecord.add(
             new WheelWithoutBuildRecord(
-                wheel, locks.get().expectedInputs(wheel.name(), Optional.empty())));
+                wheel, expectedInputsFinder.get().expectedInputs(wheel.name(), Optional.empty())));
       }
     }
-    return found;
+    return wheelsWithoutRecord;
   }
 
-  private List<WheelVerificationResult> verifyRecorded(
-      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder locks)
+  private List<WheelVerificationResult> verifyWheelsWithBuildRecord(
+      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder expectedInputsFinder)
       throws InterruptedException {
-    try (WheelBuildService.RebuildSession builds =
-        builds(VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
-      return checks(builds)
+    try (WheelBuildService.RebuildSession session =
+        openRebuildSession(
+            VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
+      return createPipeline(session)
           .run(
               wheels.stream()
-                  .map(wheel -> ReleaseVerificationPlan.of(locks.planRebuild(wheel)))
+                  .map(wheel ->
+                      ReleaseVerificationPlan.forRebuildRequest(
+                          expectedInputsFinder.planRebuild(wheel)))
                   .toList(),
-              _ -> Depth.REBUILD,
+              _ -> CheckMode.REBUILD,
               listener);
     }
   }
 
   /// Compares an environment with the user's own wheels.
-  public VerificationRunResult compare(
-      VirtualEnvironment environment, AvailableWheelInventory wheels) throws InterruptedException {
-    try (WheelBuildService.RebuildSession builds = builds()) {
-      PublishedDistributionFetcher hosted =
-          new PublishedDistributionFetcher(service.store(), builds.index());
+  public VerificationRunResult compareVenvWithWheelhouse(
+      VirtualEnvironment environment, AvailableWheelInventory wheelhouse)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      PublishedDistributionFetcher fetcher =
+          new PublishedDistributionFetcher(buildService.store(), session.index());
       PythonInterpreter python =
-          PublishedWheelVerificationRunner.interpreter(builds, List.of(environment));
+          PublishedWheelVerificationRunner.selectTargetInterpreter(session, List.of(environment));
       return new VenvToWheelFolderComparer(
               new VenvToPublishedWheelsComparer(
-                  environment, basePython(environment, builds), hosted, python, listener),
-              wheels)
+                  environment,
+                  findBaseInterpreter(environment, session),
+                  fetcher,
+                  python,
+                  listener),
+              wheelhouse)
           .run(options.policy());
     }
   }
 
   /// The default interpreter does not count as named: an activated environment chooses it.
-  private VenvBaseInterpreter basePython(
-      VirtualEnvironment environment, WheelBuildService.RebuildSession builds) {
-    Stream<PythonInterpreter> named =
-        builds.rebuilders().stream()
+  private VenvBaseInterpreter findBaseInterpreter(
+      VirtualEnvironment environment, WheelBuildService.RebuildSession session) {
+    Stream<PythonInterpreter> explicitInterpreters =
+        session.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
             .filter(python ->
-                python.programRunner().isHost() && !options.request().pythons().isEmpty());
+                python.programRunner().isHost() && !options.buildRequest().pythons().isEmpty());
     return new VenvBaseInterpreter(
-        environment, Stream.concat(named, service.installedPythons().stream()).toList());
+        environment,
+        Stream.concat(explicitInterpreters, buildService.installedPythons().stream()).toList());
   }
 
   /// A wheel that several targets lead to counts once, unless they give different results.
-  private static List<WheelVerificationResult> onceEach(List<WheelVerificationResult> results) {
-    Map<List<?>, WheelVerificationResult> first = new LinkedHashMap<>();
-    for (WheelVerificationResult wheel : results) {
-      List<String> members =
-          wheel.outcome().findings().stream().map(VerificationFinding::member).toList();
-      first.putIfAbsent(
+  private static List<WheelVerificationResult> deduplicateResults(
+      List<WheelVerificationResult> results) {
+    Map<List<?>, WheelVerificationResult> uniqueResults = new LinkedHashMap<>();
+    for (WheelVerificationResult result : results) {
+      List<String> findingPaths =
+          result.wheelComparison().findings().stream().map(VerificationFinding::path).toList();
+      uniqueResults.putIfAbsent(
           List.of(
-              wheel.artifact(),
-              wheel.result(),
-              wheel.summary(),
-              wheel.isAltered(),
-              wheel.repository(),
-              wheel.votes().map(TrustedBuilderVotes::suffice),
-              members),
-          wheel);
+              result.artifact(),
+              result.matchLevel(),
+              result.summary(),
+              result.isAltered(),
+              result.repositoryCheck(),
+              result.votes().map(TrustedBuilderVotes::reachesQuorum),
+              findingPaths),
+          result);
     }
-    return List.copyOf(first.values());
+    return List.copyOf(uniqueResults.values());
   }
 
   /// Checks one wheel of the index, whatever Python it is for.
   ///
-  /// @param again whether to ignore a cached result
-  public WheelVerificationResult verify(WheelName name, String sha256, boolean again)
-      throws InterruptedException {
+  /// @param ignoreCachedResult whether to ignore a cached result
+  public WheelVerificationResult verifyPublishedWheel(
+      WheelName name, String sha256, boolean ignoreCachedResult) throws InterruptedException {
 
-    try (WheelBuildService.RebuildSession builds = builds()) {
-      WheelVerificationPipeline checks = checks(builds);
-      Digest content =
-          checks
-              .index()
-              .fetch(new WheelToVerify.Published(name.fileName(), sha256, Optional.empty()));
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      WheelVerificationPipeline pipeline = createPipeline(session);
+      Digest wheelDigest =
+          pipeline
+              .fetcher()
+              .download(new WheelToVerify.Published(name.fileName(), sha256, Optional.empty()));
       ReleaseVerificationPlan plan =
-          ReleaseVerificationPlan.of(
-              new WheelToVerify.OnDisk(service.store().verifiedPath(content), name));
-      Depth depth =
-          name.tags().stream().noneMatch(WheelVerificationService::isMadeHere)
-              ? Depth.OTHER_SYSTEM
-              : again ? Depth.REBUILD_AGAIN : Depth.REBUILD;
-      WheelVerificationResult result = checks.run(List.of(plan), _ -> depth, _ -> {}).getFirst();
-      if (depth != Depth.OTHER_SYSTEM) {
+          ReleaseVerificationPlan.forWheel(
+              new WheelToVerify.OnDisk(buildService.store().verifiedPath(wheelDigest), name));
+      CheckMode checkMode =
+          name.tags().stream().noneMatch(WheelVerificationService::isBuildableOnThisMachine)
+              ? CheckMode.OTHER_SYSTEM
+              : ignoreCachedResult ? CheckMode.REBUILD_AGAIN : CheckMode.REBUILD;
+      WheelVerificationResult result =
+          pipeline.run(List.of(plan), _ -> checkMode, _ -> {}).getFirst();
+      if (checkMode != CheckMode.OTHER_SYSTEM) {
         listener.onEvent(
-            VerificationProgressReporter.event(name.release(), result.outcome().word()));
+            VerificationProgressReporter.createFinishedEvent(
+                name.release(), result.wheelComparison().label()));
       }
       return result;
     }
   }
 
   /// Compares one source distribution with its repository, which the policy must ask for.
-  public GitRepositoryCheckResult compareSource(Release release, String sha256)
+  public GitRepositoryCheckResult compareSdistWithRepository(Release release, String sha256)
       throws InterruptedException {
-    try (WheelBuildService.RebuildSession builds = builds()) {
-      List<ReleaseVerificationPlan> plan =
-          List.of(ReleaseVerificationPlan.ofSdist(DependencyToVerify.of(release, sha256)));
-      return checks(builds)
-          .run(plan, _ -> Depth.REBUILD, _ -> {})
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      List<ReleaseVerificationPlan> plans =
+          List.of(ReleaseVerificationPlan.forSdistOnly(DependencyToVerify.of(release, sha256)));
+      return createPipeline(session)
+          .run(plans, _ -> CheckMode.REBUILD, _ -> {})
           .getFirst()
-          .repository()
+          .repositoryCheck()
           .orElseThrow();
     }
   }
 
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
-  public WheelBuildService.RebuildSession builds() throws InterruptedException {
-    return builds(VerificationPythonFinder.Scope.ALL);
+  public WheelBuildService.RebuildSession openRebuildSession() throws InterruptedException {
+    return openRebuildSession(VerificationPythonFinder.Scope.ALL);
   }
 
-  private WheelBuildService.RebuildSession builds(VerificationPythonFinder.Scope pythonScope)
-      throws InterruptedException {
-    return service.openRebuildSession(options.request(), selection(), pythonScope, listener);
+  private WheelBuildService.RebuildSession openRebuildSession(
+      VerificationPythonFinder.Scope pythonScope) throws InterruptedException {
+    return buildService.openRebuildSession(
+        options.buildRequest(), resolveGroupsAndExtras(), pythonScope, listener);
   }
 
-  private GroupAndExtraSelection selection() {
+  private GroupAndExtraSelection resolveGroupsAndExtras() {
     VerificationConfig settings = options.policy().config();
     return options
-        .selection()
+        .groupsAndExtras()
         .withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
   }
 
-  private WheelVerificationPipeline checks(WheelBuildService.RebuildSession builds) {
-    return checks(builds, new IdentityHashMap<>());
+  private WheelVerificationPipeline createPipeline(WheelBuildService.RebuildSession session) {
+    return createPipeline(session, new IdentityHashMap<>());
   }
 
-  private WheelVerificationPipeline checks(
-      WheelBuildService.RebuildSession builds,
-      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.Own> own) {
-    PublishedDistributionFetcher hosted =
-        new PublishedDistributionFetcher(service.store(), builds.index());
+  private WheelVerificationPipeline createPipeline(
+      WheelBuildService.RebuildSession session,
+      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+          builtWheelsByRequest) {
+    PublishedDistributionFetcher fetcher =
+        new PublishedDistributionFetcher(buildService.store(), session.index());
     return new WheelVerificationPipeline(
-        hosted,
-        new WheelToSdistQuickCheck(hosted, options.program()),
-        RebuildCheckResultProvider.of(builds, hosted, options, witnesses(builds.index()), listener),
+        fetcher,
+        new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
+        RebuildCheckResultProvider.create(
+            session, fetcher, options, createVoteCollector(session.index()), listener),
         new WheelWithBuildRecordVerifier(
-            service, builds.index(), witnesses(builds.index()), options.rebuild(), own, listener),
+            buildService,
+            session.index(),
+            createVoteCollector(session.index()),
+            options.rebuildPolicy(),
+            builtWheelsByRequest,
+            listener),
         options.policy().requiresRepository()
-            ? Optional.of(new GitRepositoryCheckRunner(service, builds, options, listener))
+            ? Optional.of(new GitRepositoryCheckRunner(buildService, session, options, listener))
             : Optional.empty(),
         options,
         WheelBuildService.deduplicateMessages(listener));
   }
 
-  private Optional<TrustedBuilderVoteCollector> witnesses(PackageIndexClient index) {
-    DiskCacheStore store = service.store();
+  private Optional<TrustedBuilderVoteCollector> createVoteCollector(PackageIndexClient index) {
+    DiskCacheStore store = buildService.store();
     return options
-        .trust()
-        .map(trust ->
+        .trustedBuilders()
+        .map(trustedBuilders ->
             new TrustedBuilderVoteCollector(
-                    trust,
-                    options.policy().require(),
+                    trustedBuilders,
+                    options.policy().requiredLevel(),
                     index,
                     statement -> store.indexBySha256(store.put(statement)),
                     listener)
-                .with(options.machineCode(), options.policy().strictness()));
+                .withCheckOptions(options.checksMachineCode(), options.policy().strictness()));
   }
 
   /// Whether a build on this system can give such a wheel.
-  private static boolean isMadeHere(WheelTag tag) {
-    String processor = System.getProperty("os.arch").replace("amd64", "x86_64");
-    return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + processor);
+  private static boolean isBuildableOnThisMachine(WheelTag tag) {
+    String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
+    return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + architecture);
   }
 }

@@ -53,97 +53,112 @@ import org.asaman.proof.stress.WheelReproducibilityVerifier;
 /// Verifies wheels that asaman built. The user's files decide what each is rebuilt from, and its
 /// record must agree with them.
 ///
-/// @param synced the wheels of a synced project, most of which are already rebuilt
+/// @param syncedWheels the wheels of a synced project, most of which are already rebuilt
 record WheelWithBuildRecordVerifier(
-    WheelBuildService service,
+    WheelBuildService buildService,
     PackageIndexClient index,
-    Optional<TrustedBuilderVoteCollector> witnesses,
-    LocalRebuildPolicy rebuild,
-    IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.Own> synced,
+    Optional<TrustedBuilderVoteCollector> voteCollector,
+    LocalRebuildPolicy rebuildPolicy,
+    IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel> syncedWheels,
     ProgressListener progress) {
-  private static final String NO_SOURCE =
+  private static final String MISSING_SDIST_MESSAGE =
       "the index lacks the source distribution that its build record names; pass the folder that"
           + " has it with --find-links";
 
-  private static final int MOST_SHOWN = 20;
+  private static final int MAX_DIFFERENCES_SHOWN = 20;
 
-  IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> rebuild(
-      List<WheelRebuildRequest> builds) throws InterruptedException {
+  IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> verifyAll(
+      List<WheelRebuildRequest> requests) throws InterruptedException {
     IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> results = new IdentityHashMap<>();
-    IdentityHashMap<WheelRebuildRequest, TrustedBuilderVotes> votes = new IdentityHashMap<>();
+    IdentityHashMap<WheelRebuildRequest, TrustedBuilderVotes> votesByRequest =
+        new IdentityHashMap<>();
     Map<WheelRebuildRequest.BatchKey, List<WheelRebuildRequest>> batches = new LinkedHashMap<>();
-    for (WheelRebuildRequest build : builds) {
-      WheelWithBuildRecord wheel = build.wheel();
-      Optional<WheelReproducibilityResult> finished =
-          Optional.ofNullable(synced.get(build)).flatMap(SyncedWheelsToVerify.Own::verdict);
-      Optional<WheelVerificationResult> settled =
-          refusal(build)
-              .map(outcome -> result(build, outcome, LocalRebuildSummary.NONE, Optional.empty()));
-      if (settled.isEmpty() && witnesses.isPresent() && wheel.matchesRecordedHash()) {
-        TrustedBuilderVotes said =
-            witnesses
+    for (WheelRebuildRequest request : requests) {
+      WheelWithBuildRecord wheel = request.wheel();
+      Optional<WheelReproducibilityResult> earlierRebuild =
+          Optional.ofNullable(syncedWheels.get(request))
+              .flatMap(SyncedWheelsToVerify.LocallyBuiltWheel::rebuildResult);
+      Optional<WheelVerificationResult> earlyResult =
+          findInputMismatch(request)
+              .map(outcome ->
+                  createResult(request, outcome, LocalRebuildSummary.NONE, Optional.empty()));
+      if (earlyResult.isEmpty() && voteCollector.isPresent() && wheel.matchesRecordedHash()) {
+        TrustedBuilderVotes votes =
+            voteCollector
                 .get()
-                .ask(TrustedBuilderVoteCollector.Question.of(wheel.record(), build.expected()));
-        votes.put(build, said);
-        settled = finished.isPresent() ? settled : signed(build, said);
+                .collectVotes(
+                    TrustedBuilderVoteCollector.WheelQuery.of(wheel.record(), request.expected()));
+        votesByRequest.put(request, votes);
+        earlyResult =
+            earlierRebuild.isPresent() ? earlyResult : verifyFromAttestations(request, votes);
       }
-      settled
-          .or(() -> finished.map(verdict -> withVotes(build, verdict, votes)))
+      earlyResult
+          .or(() ->
+              earlierRebuild.map(
+                  rebuildResult -> combineRebuildWithVotes(request, rebuildResult, votesByRequest)))
           .ifPresentOrElse(
-              result -> results.put(build, result),
-              () -> batches.computeIfAbsent(build.batchKey(), _ -> new ArrayList<>()).add(build));
+              result -> results.put(request, result),
+              () ->
+                  batches.computeIfAbsent(request.batchKey(), _ -> new ArrayList<>()).add(request));
     }
     for (List<WheelRebuildRequest> batch : batches.values()) {
-      Iterator<List<WheelReproducibilityResult>> verdicts = verdicts(batch).iterator();
-      for (WheelRebuildRequest build : batch) {
-        results.put(build, withVotes(build, verdicts.next().getFirst(), votes));
+      Iterator<List<WheelReproducibilityResult>> rebuildResults = rebuildBatch(batch).iterator();
+      for (WheelRebuildRequest request : batch) {
+        results.put(
+            request,
+            combineRebuildWithVotes(request, rebuildResults.next().getFirst(), votesByRequest));
       }
     }
-    witnesses.filter(_ -> !votes.isEmpty()).ifPresent(TrustedBuilderVoteCollector::warnOfUseless);
+    voteCollector
+        .filter(_ -> !votesByRequest.isEmpty())
+        .ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
     return results;
   }
 
-  private WheelVerificationResult withVotes(
-      WheelRebuildRequest build,
-      WheelReproducibilityResult verdict,
-      IdentityHashMap<WheelRebuildRequest, TrustedBuilderVotes> all) {
-    WheelVerificationResult result = rebuilt(build, verdict);
-    TrustedBuilderVotes votes = all.get(build);
+  private WheelVerificationResult combineRebuildWithVotes(
+      WheelRebuildRequest request,
+      WheelReproducibilityResult rebuildResult,
+      IdentityHashMap<WheelRebuildRequest, TrustedBuilderVotes> votesByRequest) {
+    WheelVerificationResult result = toVerificationResult(request, rebuildResult);
+    TrustedBuilderVotes votes = votesByRequest.get(request);
     return votes == null
         ? result
-        : compared(result.countedWith(votes), votes, build.wheel().wheel());
+        : addAllBuilderDifferences(
+            result.withVotesIncludingLocal(votes), votes, request.wheel().wheel());
   }
 
   /// The outcome of a wheel whose record or lock contradicts the user's files.
-  private static Optional<WheelToSdistStageResult> refusal(WheelRebuildRequest build) {
-    ExpectedBuildInputs expected = build.expected();
-    WheelWithBuildRecord wheel = build.wheel();
-    boolean pinned = expected.isPinned();
+  private static Optional<WheelToSdistStageResult> findInputMismatch(WheelRebuildRequest request) {
+    ExpectedBuildInputs expectedInputs = request.expected();
+    WheelWithBuildRecord wheel = request.wheel();
+    boolean isPinned = expectedInputs.isPinned();
     BuildRecord.Inputs inputs = wheel.record().inputs();
-    return expected
+    return expectedInputs
         .toProblem(
             wheel.wheel(),
             Stream.concat(
-                    expected.findMismatches(inputs).stream(),
-                    expected.findOverriddenSettings(inputs).stream())
+                    expectedInputs.findMismatches(inputs).stream(),
+                    expectedInputs.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
           Message message =
               problem
                   .message()
-                  .withCause(ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN));
-          if (!pinned && wheel.explicitlyNamed()) {
+                  .withCause(
+                      ProblemFormatter.abbreviateList(
+                          problem.differences(), MAX_DIFFERENCES_SHOWN));
+          if (!isPinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), message);
           }
           return WheelToSdistStageResult.of(
-              pinned ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+              isPinned ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
               message.oneLine(),
               List.of(MismatchOrFailureCause.OTHER_INPUTS),
               problem.differences(),
               List.of());
         })
         .or(() ->
-            expected
+            expectedInputs
                 .findStaleSettings()
                 .map(problem ->
                     new CheckNotRunResult(
@@ -154,154 +169,171 @@ record WheelWithBuildRecordVerifier(
   }
 
   /// What trusted builders signed, if that takes the place of a rebuild.
-  private Optional<WheelVerificationResult> signed(
-      WheelRebuildRequest build, TrustedBuilderVotes said) {
-    Hash sdist = Hash.sha256(build.wheel().record().inputs().sdist().sha256());
-    boolean known =
-        build
+  private Optional<WheelVerificationResult> verifyFromAttestations(
+      WheelRebuildRequest request, TrustedBuilderVotes votes) {
+    Hash sdistHash = Hash.sha256(request.wheel().record().inputs().sdist().sha256());
+    boolean isKnownSdist =
+        request
                 .expected()
                 .line()
-                .filter(line -> line.pinsSdist() && line.hashes().contains(sdist))
+                .filter(line -> line.pinsSdist() && line.hashes().contains(sdistHash))
                 .isPresent()
-            || (build.isFromIndex() && build.wheel().isSdistOnIndex(index));
-    return rebuild == LocalRebuildPolicy.NEVER
-            || (rebuild == LocalRebuildPolicy.MISSING && known && said.suffice())
+            || (request.isFromIndex() && request.wheel().isSdistOnIndex(index));
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+            || (rebuildPolicy == LocalRebuildPolicy.MISSING
+                && isKnownSdist
+                && votes.reachesQuorum())
         ? Optional.of(
-            compared(
-                result(
-                        build,
-                        known ? said.outcome() : new CheckNotRunResult(NO_SOURCE),
+            addAllBuilderDifferences(
+                createResult(
+                        request,
+                        isKnownSdist
+                            ? votes.toStageResult()
+                            : new CheckNotRunResult(MISSING_SDIST_MESSAGE),
                         LocalRebuildSummary.NONE,
                         Optional.empty())
-                    .with(said),
-                said,
-                build.wheel().wheel()))
+                    .withVotes(votes),
+                votes,
+                request.wheel().wheel()))
         : Optional.empty();
   }
 
-  private List<List<WheelReproducibilityResult>> verdicts(List<WheelRebuildRequest> batch)
+  private List<List<WheelReproducibilityResult>> rebuildBatch(List<WheelRebuildRequest> batch)
       throws InterruptedException {
-    Map<Release, WheelWithBuildRecord> given =
+    Map<Release, WheelWithBuildRecord> wheelsByRelease =
         batch.stream()
             .map(WheelRebuildRequest::wheel)
             .collect(
                 Collectors.toMap(
                     WheelWithBuildRecord::release,
                     wheel -> wheel,
-                    (_, other) -> {
+                    (_, duplicateWheel) -> {
                       throw AsamanException.badFile(
-                          other.wheel(),
+                          duplicateWheel.wheel(),
                           "is of the same version as another",
                           Hint.of("verify it alone"));
                     }));
-    boolean sandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
-    return service.rebuild(
+    boolean usesSandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
+    return buildService.rebuild(
         batch,
         rebuilds ->
             new WheelReproducibilityVerifier(
-                rebuilds, Set.of(), false, sandbox, given, List.of(), progress),
+                rebuilds, Set.of(), false, usesSandbox, wheelsByRelease, List.of(), progress),
         progress);
   }
 
   /// Shows how the wheels of builders differ that got another one.
-  private WheelVerificationResult compared(
-      WheelVerificationResult result, TrustedBuilderVotes votes, Path own) {
-    WheelVerificationResult compared = result;
+  private WheelVerificationResult addAllBuilderDifferences(
+      WheelVerificationResult result, TrustedBuilderVotes votes, Path localWheel) {
+    WheelVerificationResult updatedResult = result;
     for (TrustedBuilderVotes.Vote vote : votes.votes()) {
-      Optional<Digest> other = witnesses.flatMap(all -> all.other(vote, service.store()));
-      if (other.isPresent()) {
-        compared = compared(compared, own, vote.builder(), other.get());
+      Optional<Digest> builderWheelDigest =
+          voteCollector.flatMap(
+              collector -> collector.downloadDifferingWheel(vote, buildService.store()));
+      if (builderWheelDigest.isPresent()) {
+        updatedResult =
+            addBuilderDifferences(
+                updatedResult, localWheel, vote.builder(), builderWheelDigest.get());
       }
     }
-    return compared;
+    return updatedResult;
   }
 
-  private WheelVerificationResult compared(
-      WheelVerificationResult result, Path own, String builder, Digest other) {
-    DiskCacheStore store = service.store();
-    try (ScratchFolder folder = store.createScratchFolder("other")) {
-      Path theirs = folder.resolve("other.whl");
-      store.materialize(other, theirs);
-      Map<String, List<ArchiveDifference>> byMember =
+  private WheelVerificationResult addBuilderDifferences(
+      WheelVerificationResult result,
+      Path localWheel,
+      String builderName,
+      Digest builderWheelDigest) {
+    DiskCacheStore store = buildService.store();
+    try (ScratchFolder scratchDirectory = store.createScratchFolder("other")) {
+      Path builderWheel = scratchDirectory.resolve("other.whl");
+      store.materialize(builderWheelDigest, builderWheel);
+      Map<String, List<ArchiveDifference>> differencesByMember =
           new ArchiveComparer()
-              .compare(theirs, own).differences().stream()
+              .compare(builderWheel, localWheel).differences().stream()
                   .collect(
                       Collectors.groupingBy(
                           ArchiveDifference::member, LinkedHashMap::new, Collectors.toList()));
-      List<VerificationFinding> all = new ArrayList<>(result.outcome().findings());
-      byMember.forEach((path, lines) ->
-          all.add(
-              new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, lines)
-                  .naming(new FindingHeadlineDetail.Builder(builder))));
-      return result.with(result.outcome().with(all));
+      List<VerificationFinding> findings = new ArrayList<>(result.wheelComparison().findings());
+      differencesByMember.forEach((path, differences) ->
+          findings.add(
+              new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
+                  .withHeadlineDetail(new FindingHeadlineDetail.BuilderName(builderName))));
+      return result.withWheelComparison(result.wheelComparison().withFindings(findings));
     } catch (AsamanException _) {
       return result; // the builder published something that is no wheel
     } catch (IOException e) {
-      throw AsamanException.unreadable(own, e);
+      throw AsamanException.unreadable(localWheel, e);
     }
   }
 
-  private WheelVerificationResult rebuilt(
-      WheelRebuildRequest build, WheelReproducibilityResult verdict) {
-    boolean same =
-        verdict.isReproducible() && verdict.sha256().equals(build.wheel().digest().hash());
-    List<String> detail =
-        verdict
+  private WheelVerificationResult toVerificationResult(
+      WheelRebuildRequest request, WheelReproducibilityResult rebuildResult) {
+    boolean matchesRebuild =
+        rebuildResult.isReproducible()
+            && rebuildResult.sha256().equals(request.wheel().digest().hash());
+    List<String> detailLines =
+        rebuildResult
             .problem()
             .map(problem ->
                 ProblemFormatter.lines(
-                    problem instanceof Problem.AtLine at ? at.problem() : problem))
+                    problem instanceof Problem.AtLine locatedProblem
+                        ? locatedProblem.problem()
+                        : problem))
             .orElseGet(() ->
-                verdict.causes().stream()
+                rebuildResult.causes().stream()
                     .map(cause ->
-                        cause.influence()
+                        cause.cause()
                             + ": "
-                            + NondeterminismFindingFormatter.detail(cause)
-                            + (cause.members().isEmpty()
+                            + NondeterminismFindingFormatter.formatDetail(cause)
+                            + (cause.affectedMembers().isEmpty()
                                 ? ""
-                                : " (in " + String.join(", ", cause.members()) + ")"))
+                                : " (in " + String.join(", ", cause.affectedMembers()) + ")"))
                     .toList());
-    if (same && !build.wheel().matchesRecordedHash()) {
-      return WheelVerificationResult.notInPlan(
-          DistributionFileId.of(build.wheel().name(), verdict.sha256()),
+    if (matchesRebuild && !request.wheel().matchesRecordedHash()) {
+      return WheelVerificationResult.ofSyncOutputMismatch(
+          DistributionFileId.of(request.wheel().name(), rebuildResult.sha256()),
           "its build record has another hash; run asaman sync");
     }
-    return result(
-        build,
-        TamperedWheelDetector.isShownBy(build, verdict)
-            ? TamperedWheelDetector.outcome(
-                build.wheel(),
-                verdict,
-                Optional.ofNullable(synced.get(build)).map(SyncedWheelsToVerify.Own::hint))
+    return createResult(
+        request,
+        TamperedWheelDetector.isTampered(request, rebuildResult)
+            ? TamperedWheelDetector.createTamperedResult(
+                request.wheel(),
+                rebuildResult,
+                Optional.ofNullable(syncedWheels.get(request))
+                    .map(SyncedWheelsToVerify.LocallyBuiltWheel::hint))
             : WheelToSdistStageResult.of(
-                same
+                matchesRebuild
                     ? WheelMatchLevel.MATCH
-                    : verdict.problem().isPresent()
+                    : rebuildResult.problem().isPresent()
                         ? WheelMatchLevel.UNKNOWN
                         : WheelMatchLevel.DIFFERS,
-                !detail.isEmpty()
-                    ? detail.getFirst()
-                        + TamperedWheelDetector.addition(build.wheel(), verdict)
+                !detailLines.isEmpty()
+                    ? detailLines.getFirst()
+                        + TamperedWheelDetector.describeAddedContent(request.wheel(), rebuildResult)
                             .map("; "::concat)
                             .orElse("")
-                    : same ? "" : "your files give " + verdict.filename(),
-                verdict.problem().map(WheelWithBuildRecordVerifier::cause).stream().toList(),
-                Stream.concat(detail.stream(), verdict.notes().stream()).toList(),
+                    : matchesRebuild ? "" : "your files give " + rebuildResult.filename(),
+                rebuildResult.problem().map(WheelWithBuildRecordVerifier::classifyFailure).stream()
+                    .toList(),
+                Stream.concat(detailLines.stream(), rebuildResult.notes().stream()).toList(),
                 List.of()),
         new LocalRebuildSummary(
             "",
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            verdict.rebuilds().size(),
-            verdict.time()),
-        verdict.record().filter(_ -> same));
+            rebuildResult.rebuilds().size(),
+            rebuildResult.duration()),
+        rebuildResult.buildRecord().filter(_ -> matchesRebuild));
   }
 
-  private static MismatchOrFailureCause cause(Problem problem) {
+  private static MismatchOrFailureCause classifyFailure(Problem problem) {
     return switch (problem) {
-      case Problem.AtLine located -> cause(located.problem());
-      case Problem.BuildDependencyFailed tool -> cause(tool.problem());
+      case Problem.AtLine locatedProblem -> classifyFailure(locatedProblem.problem());
+      case Problem.BuildDependencyFailed dependencyFailure ->
+          classifyFailure(dependencyFailure.problem());
       case Problem.InvalidPin _, Problem.StaleLock _, Problem.HashMismatch _ ->
           MismatchOrFailureCause.OTHER_INPUTS;
       case Problem.NotFound _ -> MismatchOrFailureCause.NOT_IN_INDEX;
@@ -312,29 +344,29 @@ record WheelWithBuildRecordVerifier(
     };
   }
 
-  private WheelVerificationResult result(
-      WheelRebuildRequest build,
+  private WheelVerificationResult createResult(
+      WheelRebuildRequest request,
       WheelToSdistStageResult outcome,
-      LocalRebuildSummary attempt,
-      Optional<BuildRecord> rebuilt) {
-    ExpectedBuildInputs expected = build.expected();
-    UsedRebuildInputs.Kind kind =
-        expected.lockedPins().isPresent()
-            ? UsedRebuildInputs.Kind.LOCK
-            : expected.line().isPresent()
-                ? UsedRebuildInputs.Kind.SOURCE_ONLY
-                : build.inputs().isEmpty()
-                    ? UsedRebuildInputs.Kind.NO_LOCK
-                    : UsedRebuildInputs.Kind.NOT_IN_LOCK;
+      LocalRebuildSummary rebuildSummary,
+      Optional<BuildRecord> rebuildRecord) {
+    ExpectedBuildInputs expectedInputs = request.expected();
+    UsedRebuildInputs.LockCoverage kind =
+        expectedInputs.lockedPins().isPresent()
+            ? UsedRebuildInputs.LockCoverage.LOCK
+            : expectedInputs.line().isPresent()
+                ? UsedRebuildInputs.LockCoverage.SOURCE_ONLY
+                : request.inputs().isEmpty()
+                    ? UsedRebuildInputs.LockCoverage.NO_LOCK
+                    : UsedRebuildInputs.LockCoverage.NOT_IN_LOCK;
     return WheelVerificationResult.of(
-            DistributionFileId.of(expected.wheel(), build.wheel().digest().hash()), outcome)
-        .with(
-            attempt.with(
+            DistributionFileId.of(expectedInputs.wheel(), request.wheel().digest().hash()), outcome)
+        .withLocalRebuild(
+            rebuildSummary.withInputs(
                 new UsedRebuildInputs(
                     kind,
-                    expected.authoritativeFile().toString(),
-                    build.wheel().unpinnedOptions(expected),
-                    rebuilt,
+                    expectedInputs.authoritativeFile().toString(),
+                    request.wheel().unpinnedOptions(expectedInputs),
+                    rebuildRecord,
                     Optional.empty())));
   }
 }

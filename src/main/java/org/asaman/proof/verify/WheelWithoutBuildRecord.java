@@ -15,41 +15,45 @@ import org.asaman.proof.recipe.UsedRebuildInputs;
 
 /// A wheel without a record among the user's own. It is verified as a published wheel, but only if
 /// the lock takes that one: deleting a record must not change how a wheel is checked.
-record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expected) {
-  Optional<WheelVerificationResult> refusal() {
-    List<Hash> allowed = expected.line().map(RequirementLine::wheelHashes).orElse(List.of());
-    if (expected.lockedPins().isPresent()
-        && expected.line().isPresent()
-        && !expected.installer().config().onlyBinary().contains(wheel.name().name())) {
-      return refusal(
+record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
+  Optional<WheelVerificationResult> findLockViolation() {
+    List<Hash> allowedHashes =
+        expectedInputs.line().map(RequirementLine::wheelHashes).orElse(List.of());
+    if (expectedInputs.lockedPins().isPresent()
+        && expectedInputs.line().isPresent()
+        && !expectedInputs.installer().config().onlyBinary().contains(wheel.name().name())) {
+      return rejectWithReason(
           "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
-              .formatted(expected.authoritativeFile(), wheel.name().name()));
+              .formatted(expectedInputs.authoritativeFile(), wheel.name().name()));
     }
-    return allowed.isEmpty() || FileHasher.matchesAny(wheel.path(), allowed)
+    return allowedHashes.isEmpty() || FileHasher.matchesAny(wheel.path(), allowedHashes)
         ? Optional.empty()
-        : refusal(
+        : rejectWithReason(
             "has neither a build record nor a hash of "
-                + expected.file()
+                + expectedInputs.file()
                 + "; delete it, and run asaman build");
   }
 
-  private Optional<WheelVerificationResult> refusal(String why) {
+  private Optional<WheelVerificationResult> rejectWithReason(String reason) {
     return Optional.of(
         WheelVerificationResult.of(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()),
             new CheckNotRunResult(
-                why, List.of(MismatchOrFailureCause.OTHER_INPUTS), List.of(), List.of())));
+                reason, List.of(MismatchOrFailureCause.OTHER_INPUTS), List.of(), List.of())));
   }
 
   /// Marks its result, so that the summary names it.
-  WheelVerificationResult mark(WheelVerificationResult result) {
-    UsedRebuildInputs.Kind kind =
-        expected.line().isEmpty()
-            ? UsedRebuildInputs.Kind.NOT_IN_LOCK
-            : UsedRebuildInputs.Kind.PUBLISHED;
+  WheelVerificationResult labelResultForSummary(WheelVerificationResult result) {
+    UsedRebuildInputs.LockCoverage kind =
+        expectedInputs.line().isEmpty()
+            ? UsedRebuildInputs.LockCoverage.NOT_IN_LOCK
+            : UsedRebuildInputs.LockCoverage.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
-            && !result.has(MismatchOrFailureCause.OTHER_INPUTS)
-        ? result.with(result.attempt().with(UsedRebuildInputs.ofPublished(kind, Optional.empty())))
+            && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
+        ? result.withLocalRebuild(
+            result
+                .localRebuild()
+                .withInputs(UsedRebuildInputs.forPublishedWheel(kind, Optional.empty())))
         : result;
   }
 }

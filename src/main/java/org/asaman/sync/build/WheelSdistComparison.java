@@ -30,7 +30,7 @@ import org.asaman.sync.plan.SyncPlan;
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
 record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
-    Map<Path, SyncedWheelsToVerify.Published> added = new TreeMap<>();
+    Map<Path, SyncedWheelsToVerify.OnlyBinaryWheel> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
       if (planned.published().isPresent() && !planned.line().listsOnlyWheels()) {
         planned
@@ -53,10 +53,10 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
     try {
       new WheelVerificationService(
               engine,
-              VerifyOptions.ofServer(
+              VerifyOptions.forServer(
                   engine.program(), build, build.packages().selection(), false, policy),
               _ -> {})
-          .screen(
+          .quickCheckPublishedWheels(
               new SyncedWheelsToVerify(
                   build,
                   plan.project().targets().getFirst().input(),
@@ -73,17 +73,20 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   private void warn(WheelWithPolicyDecisions decided) {
     WheelVerificationResult result = decided.result();
     List<VerificationFinding> findings =
-        decided.wheel().open().findings().stream().filter(VerificationFinding::differs).toList();
-    if (decided.wheel().fails()
-        && (!findings.isEmpty() || result.result() == WheelMatchLevel.UNKNOWN)) {
+        decided.wheelDecision().remainingResult().findings().stream()
+            .filter(VerificationFinding::isMismatch)
+            .toList();
+    if (decided.wheelDecision().fails()
+        && (!findings.isEmpty() || result.matchLevel() == WheelMatchLevel.UNKNOWN)) {
       log.warn(
           "%s: %s; to see more, run asaman verify --quick %s"
               .formatted(
-                  result.artifact().subject(),
+                  result.artifact().displayName(),
                   findings.isEmpty()
                       ? "its published wheel is not compared: " + result.summary()
-                      : "in its published wheel, " + ResultAndFindingFormatter.worst(findings),
-                  ShellQuoter.quote(result.artifact().subject().replace(" ", "=="))));
+                      : "in its published wheel, "
+                          + ResultAndFindingFormatter.summarizeWorstFinding(findings),
+                  ShellQuoter.quote(result.artifact().displayName().replace(" ", "=="))));
     }
   }
 }

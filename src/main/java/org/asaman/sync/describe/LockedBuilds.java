@@ -38,7 +38,7 @@ public final class LockedBuilds {
         .map(entry ->
             new SbomWheelWithBuildInputs(
                 wheel,
-                SbomWheelWithBuildInputs.listed(entry.sdist()),
+                SbomWheelWithBuildInputs.describeSdist(entry.sdist()),
                 tools(entry, lock),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())
@@ -47,7 +47,7 @@ public final class LockedBuilds {
                 entry.pins().wraps(),
                 List.of(),
                 false))
-        .orElseGet(() -> SbomWheelWithBuildInputs.withoutBuild(wheel, true));
+        .orElseGet(() -> SbomWheelWithBuildInputs.withoutBuildInputs(wheel, true));
   }
 
   /// Returns a package's build tools, and then the tools that built any of them from source.

@@ -103,18 +103,19 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.chosenWheel();
       if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
-        TrustedBuilderVoteCollector.Question question =
-            new TrustedBuilderVoteCollector.Question(
-                SlsaProvenance.Kind.BUILD,
+        TrustedBuilderVoteCollector.WheelQuery question =
+            new TrustedBuilderVoteCollector.WheelQuery(
+                SlsaProvenance.BuildType.BUILD,
                 wheel.name(),
                 wheel.digest().hash(),
                 planned.entry().get().sdist().sha256().orElseThrow(),
                 Optional.of(planned.expectedInputs(wheel.name())));
-        WheelProvenanceCheck.checkQuorum(wheel.fileName(), builders.get().ask(question), listener)
+        WheelProvenanceCheck.checkQuorum(
+                wheel.fileName(), builders.get().collectVotes(question), listener)
             .ifPresent(problems::add);
       }
     }
-    builders.get().warnOfUseless();
+    builders.get().warnOfBuildersWithoutAttestations();
     AsamanException.throwIfAny(problems);
   }
 }

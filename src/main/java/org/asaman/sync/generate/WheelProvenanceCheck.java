@@ -67,7 +67,7 @@ public final class WheelProvenanceCheck {
         }
       }
     }
-    builders.ifPresent(TrustedBuilderVoteCollector::warnOfUseless);
+    builders.ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
@@ -115,17 +115,18 @@ public final class WheelProvenanceCheck {
             builders.flatMap(trusted ->
                 checkQuorum(
                     name,
-                    trusted.ask(TrustedBuilderVoteCollector.Question.of(record, expected)),
+                    trusted.collectVotes(
+                        TrustedBuilderVoteCollector.WheelQuery.of(record, expected)),
                     listener)));
   }
 
   static Optional<Problem> checkQuorum(
       String wheel, TrustedBuilderVotes votes, ProgressListener listener) {
-    if (!votes.suffice()) {
+    if (!votes.reachesQuorum()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }
     votes
-        .objections()
+        .groupDissentersByReason()
         .forEach((reason, voters) ->
             listener.warn(wheel + ": outvoted: " + voters + " (" + reason + ")"));
     return Optional.empty();

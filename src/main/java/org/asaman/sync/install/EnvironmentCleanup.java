@@ -30,13 +30,14 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   boolean removeBrokenMetadata(Predicate<ProjectName> planned) {
     List<Path> broken = new ArrayList<>();
     for (Release release : environment.releases()) {
-      Path info = environment.info(release);
+      Path info = environment.distInfoDirectory(release);
       boolean complete =
-          Files.exists(info.resolve("METADATA")) && !environment.recorded(release).isEmpty();
+          Files.exists(info.resolve("METADATA"))
+              && !environment.listRecordedFiles(release).isEmpty();
       if (!complete
           && (planned.test(release.name())
               || manifest.files().contains(info.getFileName() + "/METADATA"))) {
-        manifest.begin(List.of(), environment.recorded(release));
+        manifest.begin(List.of(), environment.listRecordedFiles(release));
         broken.add(info);
       }
     }
@@ -54,11 +55,10 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   /// @return the other files that no package owns
   List<VerificationFinding> removeStrays(VenvDifferences drift) {
     List<VerificationFinding> remaining = new ArrayList<>();
-    List<Path> obsolete = new ArrayList<>(drift.bytecode());
-    for (VerificationFinding stray : drift.stray()) {
-      Path file = environment.sitePackages().resolve(stray.member()).normalize();
-      if (manifest.files().contains(stray.member())
-          || UV_TEMP_FILE.matcher(stray.member()).matches()) {
+    List<Path> obsolete = new ArrayList<>(drift.staleBytecode());
+    for (VerificationFinding stray : drift.strayFiles()) {
+      Path file = environment.sitePackages().resolve(stray.path()).normalize();
+      if (manifest.files().contains(stray.path()) || UV_TEMP_FILE.matcher(stray.path()).matches()) {
         obsolete.add(file);
       } else {
         remaining.add(stray);

@@ -60,7 +60,7 @@ record EnvironmentInstaller(
     Path findLinks = host.store().createTempFolder("install");
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
-      hasher.read(wheel).sha256().keySet().stream()
+      hasher.read(wheel).sha256ByPath().keySet().stream()
           .filter(INTERPRETER_FILE.asMatchPredicate())
           .findFirst()
           .ifPresent(member -> {

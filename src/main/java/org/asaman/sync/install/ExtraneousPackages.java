@@ -67,8 +67,8 @@ final class ExtraneousPackages {
     Supplier<List<RequirementLine>> otherFiles =
         new Lazy<>(() ->
             request.installer() == PackageManager.PIP
-                ? ProjectLockedPackages.in(request.root())
-                    .map(ProjectLockedPackages::lines)
+                ? ProjectLockedPackages.findInDirectory(request.root())
+                    .map(ProjectLockedPackages::requirements)
                     .orElse(List.of())
                 : List.<RequirementLine>of());
     this.locked =
@@ -121,8 +121,8 @@ final class ExtraneousPackages {
     List<ProgressEvent> warnings = new ArrayList<>();
     for (Release release : others) {
       if (!isTool(release)
-          && !locked.get().pins(release.name()).isEmpty()
-          && !locked.get().has(release)) {
+          && !locked.get().lockedVersions(release.name()).isEmpty()
+          && !locked.get().allowsRelease(release)) {
         outdated.add(release.displayName());
       } else {
         for (Requirement needed : requirements(environment, release, Set.of())) {
@@ -186,7 +186,7 @@ final class ExtraneousPackages {
 
   /// Returns the extras that the user requested, which installed metadata does not record.
   private Set<String> extras(ProjectName name) {
-    return locked.get().lines().stream()
+    return locked.get().requirements().stream()
         .flatMap(line ->
             line.target() instanceof RequirementTarget.Named(Requirement named)
                     && named.name().equals(name)
@@ -213,6 +213,7 @@ final class ExtraneousPackages {
   }
 
   private static String readMetadata(VirtualEnvironment environment, Release release, String file) {
-    return ProjectDependencyFiles.readPrefix(environment.info(release).resolve(file), MAX_BYTES);
+    return ProjectDependencyFiles.readPrefix(
+        environment.distInfoDirectory(release).resolve(file), MAX_BYTES);
   }
 }

@@ -44,7 +44,7 @@ final class InstallManifest {
 
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
-    this.file = environment.resolve(VirtualEnvironment.MANIFEST);
+    this.file = environment.resolve(VirtualEnvironment.MANIFEST_FILE_NAME);
     this.input =
         PortablePath.relativize(
             PathCanonicalizer.of(environment), PathCanonicalizer.resolveParent(input));
@@ -69,7 +69,8 @@ final class InstallManifest {
   /// Returns the release with the hash of its `RECORD`, which changes if another tool reinstalls
   /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
-    String record = ProjectDependencyFiles.readText(environment.info(release).resolve("RECORD"));
+    String record =
+        ProjectDependencyFiles.readText(environment.distInfoDirectory(release).resolve("RECORD"));
     return release + " " + Digest.ofUtf8(record).hash();
   }
 
@@ -123,7 +124,7 @@ final class InstallManifest {
     packages.values().stream()
         .flatMap(Set::stream)
         .map(installed::get)
-        .forEach(release -> files.addAll(environment.recorded(release)));
+        .forEach(release -> files.addAll(environment.listRecordedFiles(release)));
     save();
   }
 

@@ -130,7 +130,7 @@ public final class InstallStep {
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
       planner.resources().store().awaitAsyncDeletions();
       log.memory().recordWrite(venv.folder());
-      log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
+      log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
       venv.tool().stream()
           .flatMap(tool -> tool.files(venv.folder()))
           .forEach(log.memory()::recordWrite);
@@ -152,7 +152,8 @@ public final class InstallStep {
     }
     Map<Release, WheelFileHashes> expected = hasher.readAll(wanted.files());
     for (int round = 0; ; round++) {
-      VenvDifferences drift = VenvDifferences.of(environment, expected, request.output(), python);
+      VenvDifferences drift =
+          VenvDifferences.compute(environment, expected, request.output(), python);
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
       List<VerificationFinding> strays = cleanup.removeStrays(drift);
       List<Release> others =
@@ -168,7 +169,7 @@ public final class InstallStep {
         // Fail on an unexpected symlink: uv would follow it and delete the files that it points to.
         failIfAny(
             strays.stream()
-                .filter(stray -> stray.rule() == FindingType.INSTALLED_LINK)
+                .filter(stray -> stray.type() == FindingType.INSTALLED_LINK)
                 .map(InstallStep::describe)
                 .toList());
         apply(obsolete, wheels, folders);
@@ -181,9 +182,11 @@ public final class InstallStep {
       strays.removeIf(stray ->
           legacy.ownsFile(stray)
               || Files.notExists(
-                  environment.sitePackages().resolve(stray.member()), LinkOption.NOFOLLOW_LINKS));
+                  environment.sitePackages().resolve(stray.path()), LinkOption.NOFOLLOW_LINKS));
       requireClean(
-          drift, wheels, strays.stream().filter(stray -> !drift.data().contains(stray)).toList());
+          drift,
+          wheels,
+          strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList());
       manifest.finish(environment, this::isOurs);
       unplanned.warnings(environment, others).forEach(planner.listener()::onEvent);
       return report(drift, legacy.links(), strays);
@@ -203,14 +206,15 @@ public final class InstallStep {
     Stream<String> packages =
         environment.releases().stream()
             .filter(release ->
-                drift.changed().containsKey(release)
-                    || !(wanted.has(release.name()) || environment.ownReleases().contains(release)))
+                drift.findingsByRelease().containsKey(release)
+                    || !(wanted.has(release.name())
+                        || environment.firstPartyReleases().contains(release)))
             .map(release -> release.name().value());
     return new EnvironmentReport(
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
-        drift.uncheckedAtStart(),
-        data.stream().map(stray -> DisplayTextSanitizer.escape(stray.member())).toList());
+        drift.uncheckedStartupFiles(),
+        data.stream().map(stray -> DisplayTextSanitizer.escape(stray.path())).toList());
   }
 
   private void apply(
@@ -238,9 +242,9 @@ public final class InstallStep {
             removed.contains(release)
                 || replaced.contains(release.name())
                 || rebuilt.contains(release))
-        .forEach(release -> files.addAll(environment.recorded(release)));
-    wheels.forEach(
-        wheel -> files.addAll(InstalledWheelComparer.members(environment, hasher.read(wheel))));
+        .forEach(release -> files.addAll(environment.listRecordedFiles(release)));
+    wheels.forEach(wheel ->
+        files.addAll(InstalledWheelComparer.listFilesToInstall(environment, hasher.read(wheel))));
     manifest.begin(
         incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
     installer.uninstall(removed);
@@ -266,14 +270,18 @@ public final class InstallStep {
       VenvDifferences drift, List<WheelFile> differing, List<VerificationFinding> strays) {
     List<String> errors = new ArrayList<>();
     drift
-        .obstacle()
-        .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG) + " " + reason)
-        .ifPresent(drift.knownPython() ? line -> planner.listener().warn(line) : errors::add);
+        .configProblem()
+        .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME) + " " + reason)
+        .ifPresent(
+            drift.hasKnownInterpreter() ? line -> planner.listener().warn(line) : errors::add);
     drift
-        .changed()
+        .findingsByRelease()
         .forEach((release, findings) -> {
-          String line = release.displayName() + ": " + ResultAndFindingFormatter.worst(findings);
-          if (environment.ownReleases().contains(release)) {
+          String line =
+              release.displayName()
+                  + ": "
+                  + ResultAndFindingFormatter.summarizeWorstFinding(findings);
+          if (environment.firstPartyReleases().contains(release)) {
             planner.listener().warn(line);
           } else {
             errors.add(line);
@@ -281,7 +289,7 @@ public final class InstallStep {
         });
     differing.stream()
         .map(WheelFile::release)
-        .filter(release -> !drift.changed().containsKey(release))
+        .filter(release -> !drift.findingsByRelease().containsKey(release))
         .forEach(release ->
             errors.add(release.displayName() + ": is not installed as its wheel has it"));
     strays.stream().limit(10).map(InstallStep::describe).forEach(errors::add);
@@ -289,7 +297,7 @@ public final class InstallStep {
   }
 
   private static String describe(VerificationFinding stray) {
-    return ResultAndFindingFormatter.worst(List.of(stray));
+    return ResultAndFindingFormatter.summarizeWorstFinding(List.of(stray));
   }
 
   private void failIfAny(List<String> errors) {

@@ -150,7 +150,7 @@ public record InstallTarget(
               && finder
                   .requested()
                   .anyMatch(version ->
-                      !version.file().endsWith(VirtualEnvironment.CONFIG)
+                      !version.file().endsWith(VirtualEnvironment.CONFIG_FILE_NAME)
                           && version.minor().equals(python.name().minor()));
       throw AsamanException.badFile(
           environment.folder(),

@@ -57,15 +57,15 @@ record LegacyEditables(Path site, List<EggLink> links) {
 
   /// Whether `setup.py develop` wrote this file: an `.egg-link`, `easy-install.pth` or a script.
   boolean ownsFile(VerificationFinding stray) {
-    Path file = site.resolve(stray.member());
-    if (links.isEmpty() || stray.rule() != FindingType.INSTALLED_STRAY) {
+    Path file = site.resolve(stray.path());
+    if (links.isEmpty() || stray.type() != FindingType.INSTALLED_STRAY) {
       return false;
     }
-    return stray.member().equals(PATH_FILE)
+    return stray.path().equals(PATH_FILE)
         ? (file.toFile().length() < MAX_BYTES
             && links.stream().map(EggLink::sourceFolder).toList().containsAll(lines(file)))
         : (links.stream().map(EggLink::file).anyMatch(file::equals)
-            || (stray.member().matches("(\\.\\./)+bin/[^/.]+")
+            || (stray.path().matches("(\\.\\./)+bin/[^/.]+")
                 && lines(file).stream()
                     .limit(3)
                     .anyMatch(line -> line.matches("# EASY-INSTALL-[A-Z-]+: '.*"))));

@@ -117,7 +117,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
 
   boolean has(VirtualEnvironment environment, Release release) {
     return environment
-        .origin(release)
+        .findSourceDirectory(release)
         .map(LocalProjectFolder::path)
         .filter(paths()::contains)
         .filter(path ->
@@ -130,9 +130,13 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
         .filter(folder ->
             installed(environment, List.of(folder)).stream()
                 .noneMatch(release ->
-                    !drift.changed().containsKey(release)
+                    !drift.findingsByRelease().containsKey(release)
                         && lastChange(folder)
-                            <= environment.info(release).resolve("RECORD").toFile().lastModified()))
+                            <= environment
+                                .distInfoDirectory(release)
+                                .resolve("RECORD")
+                                .toFile()
+                                .lastModified()))
         .toList();
   }
 
@@ -141,7 +145,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   private static long lastChange(LocalProjectFolder folder) {
     return (folder.editable()
             ? configFiles(folder)
-            : InstalledFirstPartyProject.entries(folder.path()))
+            : InstalledFirstPartyProject.listFilesAndDirectories(folder.path()))
         .mapToLong(file -> file.toFile().lastModified())
         .max()
         .orElse(0);
@@ -149,7 +153,8 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
 
   static List<Release> installed(VirtualEnvironment environment, List<LocalProjectFolder> folders) {
     return environment.releases().stream()
-        .filter(release -> environment.origin(release).filter(folders::contains).isPresent())
+        .filter(release ->
+            environment.findSourceDirectory(release).filter(folders::contains).isPresent())
         .toList();
   }
 }

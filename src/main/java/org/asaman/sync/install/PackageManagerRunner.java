@@ -59,7 +59,8 @@ public record PackageManagerRunner(
   Stream<Path> files(Path venv) {
     PackageManagerConfigReader settings =
         new PackageManagerConfigReader(project, host.environment(), Map.of());
-    List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
+    List<Path> files =
+        new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG_FILE_NAME)));
     EnvironmentAdapter.all()
         .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));
     PackageManager.lockAdapters()

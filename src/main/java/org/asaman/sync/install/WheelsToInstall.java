@@ -155,10 +155,13 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     return byName.values().stream()
         .filter(entry ->
             !List.of(entry.release()).equals(installed.get(entry.release().name()))
-                || drift.changed().containsKey(entry.release())
-                || Files.notExists(environment.info(entry.release()).resolve("RECORD"))
+                || drift.findingsByRelease().containsKey(entry.release())
+                || Files.notExists(environment.distInfoDirectory(entry.release()).resolve("RECORD"))
                 || !ProjectDependencyFiles.readPrefix(
-                        environment.info(entry.release()).resolve(DirectUrlJson.FILE_NAME), 1 << 16)
+                        environment
+                            .distInfoDirectory(entry.release())
+                            .resolve(DirectUrlJson.FILE_NAME),
+                        1 << 16)
                     .equals(DirectUrlJson.render(entry.line()).orElse("")))
         .map(Entry::wheel)
         .toList();
@@ -171,7 +174,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
       Optional<String> json = DirectUrlJson.render(entry.line());
       if (json.isPresent()) {
-        Path info = environment.get().info(entry.release());
+        Path info = environment.get().distInfoDirectory(entry.release());
         String line = info.getFileName() + "/" + DirectUrlJson.FILE_NAME + ",,\n";
         ExceptionTranslator.write(
             info,

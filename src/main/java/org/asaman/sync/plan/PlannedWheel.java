@@ -128,9 +128,9 @@ public record PlannedWheel(
   }
 
   /// Returns what `verify wheels` needs to check this `only-binary` wheel.
-  public SyncedWheelsToVerify.Published toVerify(boolean stated, boolean rebuilds) {
+  public SyncedWheelsToVerify.OnlyBinaryWheel toVerify(boolean stated, boolean rebuilds) {
     WheelFile file = chosenWheel();
-    return new SyncedWheelsToVerify.Published(
+    return new SyncedWheelsToVerify.OnlyBinaryWheel(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 

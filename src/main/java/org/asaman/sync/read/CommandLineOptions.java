@@ -181,7 +181,8 @@ public record CommandLineOptions(
     pythons()
         .requested()
         .filter(python ->
-            !python.file().endsWith(VirtualEnvironment.CONFIG) && !minors.contains(python.minor()))
+            !python.file().endsWith(VirtualEnvironment.CONFIG_FILE_NAME)
+                && !minors.contains(python.minor()))
         .findFirst()
         .ifPresent(python ->
             warn(

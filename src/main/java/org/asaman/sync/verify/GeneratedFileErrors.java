@@ -22,8 +22,8 @@ final class GeneratedFileErrors {
 
   void add(Path file, String problem) {
     results.add(
-        WheelVerificationResult.notInPlan(
-            DistributionFileId.named(DisplayTextSanitizer.escape(file.toString())), problem));
+        WheelVerificationResult.ofSyncOutputMismatch(
+            DistributionFileId.ofName(DisplayTextSanitizer.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -41,7 +41,8 @@ final class GeneratedFileErrors {
   }
 
   void add(Release release, String problem) {
-    results.add(WheelVerificationResult.notInPlan(DistributionFileId.of(release), problem));
+    results.add(
+        WheelVerificationResult.ofSyncOutputMismatch(DistributionFileId.of(release), problem));
   }
 
   /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the
@@ -49,7 +50,7 @@ final class GeneratedFileErrors {
   void addOutdated(Path wheel) {
     results.add(
         WheelVerificationResult.of(
-            DistributionFileId.named(DisplayTextSanitizer.escape(wheel.toString())),
+            DistributionFileId.ofName(DisplayTextSanitizer.escape(wheel.toString())),
             WheelToSdistStageResult.of(
                 WheelMatchLevel.UNKNOWN,
                 "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",

@@ -49,7 +49,7 @@ public final class ProjectVerifier {
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<SyncedWheelsToVerify> wheels = new ArrayList<>();
-  private final Set<VerificationCoverage.LeftOut> unchanged = new LinkedHashSet<>();
+  private final Set<VerificationCoverage.SkippedItem> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
@@ -74,7 +74,7 @@ public final class ProjectVerifier {
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
-    if (!options.quick() && options.rebuild() != LocalRebuildPolicy.NEVER) {
+    if (!options.isQuickCheck() && options.rebuildPolicy() != LocalRebuildPolicy.NEVER) {
       results = new BuildStep(engine, planner, verifier.rebuilds()).run(results);
     }
     SyncPlan plan = results.plan();
@@ -113,7 +113,7 @@ public final class ProjectVerifier {
   /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
   private Optional<SyncProject> read(SyncOutputFolder folder, ProjectLayout layout)
       throws InterruptedException {
-    BuildRequest base = options.request();
+    BuildRequest base = options.buildRequest();
     SavedOptions saved =
         SavedOptions.of(
             layout,
@@ -151,7 +151,7 @@ public final class ProjectVerifier {
         Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new VerificationCoverage(targets, List.copyOf(unchanged), List.of(), empty)
-        .with(
+        .withBaselineAndQuickMode(
             since.map(
                 baseline -> new SettingsLoosenedSinceBaseline(baseline.reference(), List.of())),
             false);

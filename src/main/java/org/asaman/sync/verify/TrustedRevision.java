@@ -60,10 +60,10 @@ record TrustedRevision(
     }
     Path input = project.request().input();
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
-      BaselineRevision.Earlier copy =
+      BaselineRevision.FileSnapshot copy =
           since
               .get()
-              .atTip(
+              .extractAtRevision(
                   PathCanonicalizer.resolveParent(input),
                   scratch.path().toAbsolutePath(),
                   listener);
@@ -79,7 +79,7 @@ record TrustedRevision(
 
   /// Returns empty if the revision is unreadable, or if a setting that affects all wheels changed.
   private static Optional<TrustedRevision> read(
-      BaselineRevision.Earlier copy, SyncProject project) {
+      BaselineRevision.FileSnapshot copy, SyncProject project) {
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);
@@ -88,7 +88,7 @@ record TrustedRevision(
         .extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
     try {
       ProjectConfig before =
-          copy.settings(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
+          copy.readSettingsBeside(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
       ProjectConfig now =
           UnixFileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
@@ -101,7 +101,7 @@ record TrustedRevision(
       }
       DependencyFileReader reader =
           new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
-      copy.completeIncludes(reader);
+      copy.extractIncludedFiles(reader);
       MultiTargetBuildLock lock =
           BuildLockReader.read(
               "",

@@ -128,7 +128,8 @@ final class WheelRebuilds implements BuildPurpose {
             .ifPresent(wheel ->
                 rebuilds.put(
                     Key.of(planned),
-                    new Rebuild(wheel, Optional.of(WheelReproducibilityResult.of(failure)))));
+                    new Rebuild(
+                        wheel, Optional.of(WheelReproducibilityResult.fromBuildFailure(failure)))));
       }
     }
   }

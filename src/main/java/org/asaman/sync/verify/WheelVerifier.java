@@ -80,7 +80,9 @@ final class WheelVerifier {
   /// Plans a sync as if the wheel folder were empty. Everything is rebuilt, except `only-binary`
   /// wheels, those unchanged since `--since`, and those that a trusted builder may have signed.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
-    boolean signed = options.trust().isPresent() && options.rebuild() != LocalRebuildPolicy.ALWAYS;
+    boolean signed =
+        options.trustedBuilders().isPresent()
+            && options.rebuildPolicy() != LocalRebuildPolicy.ALWAYS;
     SyncPlan plan =
         committed.withFetched(
             storage.isOutsideGit() ? committed.placeholders() : List.of(),
@@ -94,7 +96,7 @@ final class WheelVerifier {
         plan.wheels(PlannedWheel.Action.DOWNLOAD).stream()
             .filter(planned ->
                 storage.isOutsideGit()
-                    && !options.quick()
+                    && !options.isQuickCheck()
                     && rebuilds.fileInFolder(planned).isEmpty())
             .toList();
     Iterator<ValueOrProblem<WheelFile>> downloads =
@@ -117,9 +119,10 @@ final class WheelVerifier {
   }
 
   /// Returns the comparison result of each wheel, and records an error for a wheel without one.
-  SyncedWheelsToVerify results(SyncPlan plan, Consumer<VerificationCoverage.LeftOut> unchanged) {
-    List<SyncedWheelsToVerify.Own> own = new ArrayList<>();
-    List<SyncedWheelsToVerify.Published> published = new ArrayList<>();
+  SyncedWheelsToVerify results(
+      SyncPlan plan, Consumer<VerificationCoverage.SkippedItem> unchanged) {
+    List<SyncedWheelsToVerify.LocallyBuiltWheel> own = new ArrayList<>();
+    List<SyncedWheelsToVerify.OnlyBinaryWheel> published = new ArrayList<>();
     Set<WheelRebuilds.Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       Release release = planned.lockedRelease();
@@ -152,8 +155,9 @@ final class WheelVerifier {
             .ifPresent(GitLfsPointerDetector::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
-              new VerificationCoverage.LeftOut(
-                  VerificationCoverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
+              new VerificationCoverage.SkippedItem(
+                  VerificationCoverage.SkipReason.UNCHANGED_WHEEL,
+                  planned.chosenWheel().fileName()));
         } else if (rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit()) {
           errors.add(
               release,
@@ -173,7 +177,7 @@ final class WheelVerifier {
         project.request().build(), project.targets().getFirst().input(), own, published);
   }
 
-  private Optional<SyncedWheelsToVerify.Own> own(PlannedWheel planned) {
+  private Optional<SyncedWheelsToVerify.LocallyBuiltWheel> own(PlannedWheel planned) {
     SyncRequest request = project.request();
     Optional<WheelRebuilds.Rebuild> rebuild = rebuilds.of(planned);
     Optional<WheelWithBuildRecord> wheel =
@@ -200,7 +204,7 @@ final class WheelVerifier {
     BuildRequest build =
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
-        new SyncedWheelsToVerify.Own(
+        new SyncedWheelsToVerify.LocallyBuiltWheel(
             WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
@@ -215,7 +219,7 @@ final class WheelVerifier {
                     + ", and run asaman sync")));
   }
 
-  private Optional<SyncedWheelsToVerify.Published> published(PlannedWheel planned) {
+  private Optional<SyncedWheelsToVerify.OnlyBinaryWheel> published(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     Optional<WheelFile> file =
         rebuilds.fileInFolder(planned).or(() -> planned.wheel().filter(WheelFile::exists));

@@ -30,324 +30,368 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Decisions hold from one release to the next, and an update shows only what changed.
 final class AcceptFindingsTest {
-  private static final String EXTRA = "first = 1\nsecond = 2\n";
-  private static final String PURE = "-py3-none-any";
+  private static final String EXTRA_MODULE_SOURCE = "first = 1\nsecond = 2\n";
+  private static final String PURE_WHEEL_TAG_SUFFIX = "-py3-none-any";
 
-  @TempDir Path folder;
-  private RepublishableReleaseFixture world;
-  private Path pins;
-  private final List<RepublishableReleaseFixture.Upload> published = new ArrayList<>();
+  @TempDir Path tempDir;
+  private RepublishableReleaseFixture fixture;
+  private Path requirementsFile;
+  private final List<RepublishableReleaseFixture.IndexFile> publishedFiles = new ArrayList<>();
 
   @BeforeEach
-  void open() throws IOException {
-    world = new RepublishableReleaseFixture(folder);
-    pins = Files.createDirectories(folder.resolve("app/api")).resolve("requirements.txt");
+  void setUp() throws IOException {
+    fixture = new RepublishableReleaseFixture(tempDir);
+    requirementsFile =
+        Files.createDirectories(tempDir.resolve("app/api")).resolve("requirements.txt");
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private RepublishableReleaseFixture.Upload sdist(String version, String module)
+  private RepublishableReleaseFixture.IndexFile createSdist(String version, String moduleSource)
       throws IOException {
-    return world.sdist(new SdistBuilder("tool", version).file("tool.py", module));
+    return fixture.createSdist(new SdistBuilder("tool", version).file("tool.py", moduleSource));
   }
 
-  private void pin(String version, RepublishableReleaseFixture.Upload... files) throws IOException {
-    published.addAll(List.of(files));
-    world.publish(published);
+  private void publishAndPin(String version, RepublishableReleaseFixture.IndexFile... files)
+      throws IOException {
+    publishedFiles.addAll(List.of(files));
+    fixture.publish(publishedFiles);
     Files.writeString(
-        pins,
+        requirementsFile,
         Stream.of(files)
             .map(file -> " --hash=sha256:" + file.statedHash())
             .collect(Collectors.joining("", "tool==" + version, "\n")));
   }
 
-  private void release(String version, Map<String, String> added) throws IOException {
-    Map<String, String> files = new HashMap<>(added);
-    files.putIfAbsent("tool.py", RepublishableReleaseFixture.HONEST);
-    pin(
+  private void publishRelease(String version, Map<String, String> extraWheelFiles)
+      throws IOException {
+    Map<String, String> files = new HashMap<>(extraWheelFiles);
+    files.putIfAbsent("tool.py", RepublishableReleaseFixture.CLEAN_MODULE);
+    publishAndPin(
         version,
-        sdist(version, RepublishableReleaseFixture.HONEST),
-        world.wheel(version + PURE, files));
+        createSdist(version, RepublishableReleaseFixture.CLEAN_MODULE),
+        fixture.createWheel(version + PURE_WHEEL_TAG_SUFFIX, files));
   }
 
-  private String verify(int exitCode, String... options) throws IOException {
-    Commands.Result run = world.verify(pins, options);
-    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
-    return run.out();
+  private String verifyExpectingExitCode(int exitCode, String... options) throws IOException {
+    Commands.Result result = fixture.verify(requirementsFile, options);
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    return result.out();
   }
 
-  private void accept() throws IOException {
-    verify(0, "--quick", "--accept", "--reason", "read");
+  private void acceptFindings() throws IOException {
+    verifyExpectingExitCode(0, "--quick", "--accept", "--reason", "read");
   }
 
-  private List<String> decisions() {
-    return AcceptedFindingsFile.read(AcceptedFindingsFile.pathFor(pins)).findings().stream()
+  private List<String> readAcceptedSubjects() {
+    return AcceptedFindingsFile.read(AcceptedFindingsFile.pathFor(requirementsFile))
+        .findings()
+        .stream()
         .map(AcceptedFinding::describeSubject)
         .toList();
   }
 
-  private void git(String... words) throws Exception {
-    GitTestCommands.git(folder.resolve("app"), words);
+  private void runGit(String... arguments) throws Exception {
+    GitTestCommands.git(tempDir.resolve("app"), arguments);
   }
 
   private void commit() throws Exception {
-    git("init", "-b", "main");
-    git("add", "-A");
-    git("commit", "-m", "change");
+    runGit("init", "-b", "main");
+    runGit("add", "-A");
+    runGit("commit", "-m", "change");
   }
 
   @Test
-  void aDecisionHoldsAtEveryDepthUntilTheFileChanges() throws IOException {
-    release("1.0", Map.of("extra.py", EXTRA, "other.py", "third = 3\n"));
-    assertThat(verify(1, "--quick")).contains("--accept").doesNotContain("allow");
-    accept();
-    assertThat(verify(0)).contains("accepted in asaman-accepted.toml: 2 findings of 1 package");
-    release("1.1", Map.of("extra.py", EXTRA, "other.py", "third = 3\n"));
-    verify(0, "--quick");
-    release("1.2", Map.of("extra.py", EXTRA + "print('marker')\n", "other.py", "third = 3\n"));
-    assertThat(verify(1, "--quick", "-v"))
+  void keepsFindingAcceptedAcrossReleasesUntilFileChanges() throws IOException {
+    publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE, "other.py", "third = 3\n"));
+    assertThat(verifyExpectingExitCode(1, "--quick")).contains("--accept").doesNotContain("allow");
+    acceptFindings();
+    assertThat(verifyExpectingExitCode(0))
+        .contains("accepted in asaman-accepted.toml: 2 findings of 1 package");
+    publishRelease("1.1", Map.of("extra.py", EXTRA_MODULE_SOURCE, "other.py", "third = 3\n"));
+    verifyExpectingExitCode(0, "--quick");
+    publishRelease(
+        "1.2",
+        Map.of("extra.py", EXTRA_MODULE_SOURCE + "print('marker')\n", "other.py", "third = 3\n"));
+    assertThat(verifyExpectingExitCode(1, "--quick", "-v"))
         .contains("the accepted file does not give: print('marker')")
         .doesNotContain("first = 1", "other.py");
-    release("1.3", Map.of("extra.py", EXTRA));
-    accept();
-    assertThat(decisions()).containsExactly("extra.py");
+    publishRelease("1.3", Map.of("extra.py", EXTRA_MODULE_SOURCE));
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).containsExactly("extra.py");
   }
 
   @Test
-  void anAcceptedLibraryHoldsOnlyWithItsNameAndFolder() throws IOException {
-    release("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
-    verify(0, "--accept", "--reason", "a known library");
-    release("1.1", Map.of("tool.libs/libssl-5e6f7a8b.so.1.1.1k", EXTRA));
-    verify(0);
-    release("1.2", Map.of("other.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
-    assertThat(verify(1)).contains("other.libs/libssl");
-    release("1.3", Map.of("tool.libs/libz-1a2b3c4d.so.1", EXTRA));
-    assertThat(verify(1)).contains("tool.libs/libz");
+  void reportsAcceptedLibraryAgainWhenRenamedOrMoved() throws IOException {
+    publishRelease("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA_MODULE_SOURCE));
+    verifyExpectingExitCode(0, "--accept", "--reason", "a known library");
+    publishRelease("1.1", Map.of("tool.libs/libssl-5e6f7a8b.so.1.1.1k", EXTRA_MODULE_SOURCE));
+    verifyExpectingExitCode(0);
+    publishRelease("1.2", Map.of("other.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA_MODULE_SOURCE));
+    assertThat(verifyExpectingExitCode(1)).contains("other.libs/libssl");
+    publishRelease("1.3", Map.of("tool.libs/libz-1a2b3c4d.so.1", EXTRA_MODULE_SOURCE));
+    assertThat(verifyExpectingExitCode(1)).contains("tool.libs/libz");
   }
 
   @Test
-  void evidenceReadsTheDecisions() throws IOException {
-    release("1.0", Map.of("extra.py", EXTRA));
+  void honorsAcceptedFindingsInEvidenceCommand() throws IOException {
+    publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Path key =
-        Files.writeString(folder.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
+        Files.writeString(tempDir.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
     String[] command = {
       "evidence",
-      pins.toString(),
+      requirementsFile.toString(),
       "--python",
-      world.python,
+      fixture.pythonPath,
       "--sign",
       key.toString(),
       "-o",
-      folder.resolve("evidence.zip").toString()
+      tempDir.resolve("evidence.zip").toString()
     };
-    assertThat(world.commands.run(command).exitCode()).isEqualTo(1);
-    accept();
-    Files.delete(folder.resolve("evidence.zip"));
-    Commands.Result run = world.commands.run(command);
-    assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+    assertThat(fixture.commands.run(command).exitCode()).isEqualTo(1);
+    acceptFindings();
+    Files.delete(tempDir.resolve("evidence.zip"));
+    Commands.Result result = fixture.commands.run(command);
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
   }
 
   @Test
-  void anOldFileCannotReplaceANewerModule() throws IOException {
-    release("1.0", Map.of("tool.py", RepublishableReleaseFixture.MARKED));
-    accept();
-    pin(
+  void failsWhenAcceptedFileReplacesUpdatedModule() throws IOException {
+    publishRelease("1.0", Map.of("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    acceptFindings();
+    publishAndPin(
         "1.1",
-        sdist("1.1", "answer = 43\n"),
-        world.wheel("1.1" + PURE, RepublishableReleaseFixture.MARKED));
-    verify(1, "--quick");
+        createSdist("1.1", "answer = 43\n"),
+        fixture.createWheel(
+            "1.1" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE));
+    verifyExpectingExitCode(1, "--quick");
   }
 
   @Test
-  void anOldFileCannotHideANewerModule() throws IOException {
-    release("1.0", Map.of("tool/__init__.py", EXTRA));
-    accept();
-    pin(
+  void failsWhenAcceptedFileShadowsUpdatedModule() throws IOException {
+    publishRelease("1.0", Map.of("tool/__init__.py", EXTRA_MODULE_SOURCE));
+    acceptFindings();
+    publishAndPin(
         "1.1",
-        sdist("1.1", "answer = 43\n"),
-        world.wheel("1.1" + PURE, Map.of("tool.py", "answer = 43\n", "tool/__init__.py", EXTRA)));
-    assertThat(verify(1, "--quick")).contains("tool/__init__.py");
+        createSdist("1.1", "answer = 43\n"),
+        fixture.createWheel(
+            "1.1" + PURE_WHEEL_TAG_SUFFIX,
+            Map.of("tool.py", "answer = 43\n", "tool/__init__.py", EXTRA_MODULE_SOURCE)));
+    assertThat(verifyExpectingExitCode(1, "--quick")).contains("tool/__init__.py");
   }
 
   @Test
-  void aPackageThatLosesItsSourceDistributionFails() throws IOException {
-    pin("1.0", world.wheel("1.0" + PURE, RepublishableReleaseFixture.HONEST));
-    accept();
-    pin("1.1", world.wheel("1.1" + PURE, RepublishableReleaseFixture.HONEST));
-    verify(0, "--quick");
-    release("1.2", Map.of());
-    pin("1.3", world.wheel("1.3" + PURE, RepublishableReleaseFixture.HONEST));
-    assertThat(verify(1, "--quick")).contains("1.2 had one");
-    accept();
-    assertThat(decisions()).containsExactly("no-sdist");
-  }
-
-  @Test
-  void aWrongDownloadIsNeverAccepted() throws IOException {
-    RepublishableReleaseFixture.Upload honest =
-        world.wheel("1.0" + PURE, RepublishableReleaseFixture.HONEST);
-    pin(
+  void failsWhenPackageStopsPublishingSdists() throws IOException {
+    publishAndPin(
         "1.0",
-        world.sdist,
-        new RepublishableReleaseFixture.Upload(
-            honest.name(),
-            world.wheel("1.0" + PURE, RepublishableReleaseFixture.MARKED).content(),
-            honest.statedHash(),
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+    acceptFindings();
+    publishAndPin(
+        "1.1",
+        fixture.createWheel(
+            "1.1" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+    verifyExpectingExitCode(0, "--quick");
+    publishRelease("1.2", Map.of());
+    publishAndPin(
+        "1.3",
+        fixture.createWheel(
+            "1.3" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+    assertThat(verifyExpectingExitCode(1, "--quick")).contains("1.2 had one");
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).containsExactly("no-sdist");
+  }
+
+  @Test
+  void refusesToAcceptDownloadWithWrongHash() throws IOException {
+    RepublishableReleaseFixture.IndexFile cleanWheel =
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE);
+    publishAndPin(
+        "1.0",
+        fixture.sdist,
+        new RepublishableReleaseFixture.IndexFile(
+            cleanWheel.name(),
+            fixture
+                .createWheel(
+                    "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE)
+                .content(),
+            cleanWheel.statedHash(),
             ""));
-    verify(1, "--quick", "--accept", "--reason", "read");
-    assertThat(decisions()).isEmpty();
+    verifyExpectingExitCode(1, "--quick", "--accept", "--reason", "read");
+    assertThat(readAcceptedSubjects()).isEmpty();
   }
 
   @Test
-  void nothingIsDroppedThatTheRunDidNotLookAt() throws IOException {
-    pin(
+  void keepsAcceptedFindingsForWheelsNotCheckedInRun() throws IOException {
+    publishAndPin(
         "1.0",
-        world.sdist,
-        world.wheel("1.0" + PURE, RepublishableReleaseFixture.HONEST),
-        world.wheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.MARKED));
-    verify(0, "--quick", "--all-platforms", "--accept", "--reason", "read");
-    accept();
-    assertThat(decisions()).containsExactly("tool.py");
-    Files.copy(pins, pins.resolveSibling("requirements-old.txt"));
-    release("1.1", Map.of());
-    accept();
-    assertThat(decisions()).containsExactly("tool.py");
-    Files.delete(pins.resolveSibling("requirements-old.txt"));
-    accept();
-    assertThat(decisions()).isEmpty();
+        fixture.sdist,
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE),
+        fixture.createWheel(
+            "1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.TAMPERED_MODULE));
+    verifyExpectingExitCode(0, "--quick", "--all-platforms", "--accept", "--reason", "read");
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).containsExactly("tool.py");
+    Files.copy(requirementsFile, requirementsFile.resolveSibling("requirements-old.txt"));
+    publishRelease("1.1", Map.of());
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).containsExactly("tool.py");
+    Files.delete(requirementsFile.resolveSibling("requirements-old.txt"));
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).isEmpty();
   }
 
   @Test
-  void anEarlierRebuildHidesNothingFromAccept() throws IOException {
+  void recordsAcceptedFindingEvenIfCachedRebuildMatches() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
-            .file("tool.py", RepublishableReleaseFixture.HONEST)
-            .file("module.py", RepublishableReleaseFixture.MARKED);
-    pin("1.0", world.sdist(source), world.wheel("1.0" + PURE, RepublishableReleaseFixture.MARKED));
-    verify(0);
-    assertThat(verify(0, "--quick")).contains("passes by a rebuild in this machine's cache");
-    accept();
-    assertThat(decisions()).containsExactly("tool.py");
+            .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
+            .file("module.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+    publishAndPin(
+        "1.0",
+        fixture.createSdist(source),
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE));
+    verifyExpectingExitCode(0);
+    assertThat(verifyExpectingExitCode(0, "--quick"))
+        .contains("passes by a rebuild in this machine's cache");
+    acceptFindings();
+    assertThat(readAcceptedSubjects()).containsExactly("tool.py");
   }
 
   @Test
-  void sinceFollowsAMovedFileFromTheMergeBase() throws Exception {
-    release("1.0", Map.of("extra.py", EXTRA));
+  void comparesMovedRequirementsFileWithGitMergeBase() throws Exception {
+    publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Files.writeString(
-        pins,
+        requirementsFile,
         "helper @ git+https://h.invalid/x@" + "a".repeat(40) + "\n",
         StandardOpenOption.APPEND);
     commit();
-    git("branch", "work");
-    release("1.1", Map.of());
+    runGit("branch", "work");
+    publishRelease("1.1", Map.of());
     commit();
-    git("checkout", "work");
-    git("mv", "api", "service");
-    pins = folder.resolve("app/service/requirements.txt");
-    assertThat(verify(0, "--quick", "--since", "main")).contains("2 packages unchanged");
-    verify(0, "--quick", "--since", "main...HEAD");
-    Files.writeString(pins, Files.readString(pins).replace("a".repeat(40), "b".repeat(40)));
-    assertThat(verify(1, "--quick", "--since", "main")).contains("helper");
+    runGit("checkout", "work");
+    runGit("mv", "api", "service");
+    requirementsFile = tempDir.resolve("app/service/requirements.txt");
+    assertThat(verifyExpectingExitCode(0, "--quick", "--since", "main"))
+        .contains("2 packages unchanged");
+    verifyExpectingExitCode(0, "--quick", "--since", "main...HEAD");
+    Files.writeString(
+        requirementsFile,
+        Files.readString(requirementsFile).replace("a".repeat(40), "b".repeat(40)));
+    assertThat(verifyExpectingExitCode(1, "--quick", "--since", "main")).contains("helper");
   }
 
   @Test
-  void sinceListsNewDecisionsAndWhatAnUpdateCanDo() throws Exception {
-    release("1.0", Map.of());
+  void listsAcceptedFindingsAndPthFilesAddedSinceCommit() throws Exception {
+    publishRelease("1.0", Map.of());
     commit();
-    release("1.1", Map.of("start.pth", "import tool\n"));
-    accept();
-    assertThat(verify(0, "--quick", "--since", "HEAD"))
+    publishRelease("1.1", Map.of("start.pth", "import tool\n"));
+    acceptFindings();
+    assertThat(verifyExpectingExitCode(0, "--quick", "--since", "HEAD"))
         .contains(
             "newly accepted for tool: start.pth (read)",
             "new in tool 1.1",
             "start.pth is new or changed, and runs whenever Python starts");
-    verify(1, "--quick", "--since", "HEAD", "--strict");
-    verify(0, "--quick", "--since", "HEAD", "--strict", "--accept", "--reason", "read");
+    verifyExpectingExitCode(1, "--quick", "--since", "HEAD", "--strict");
+    verifyExpectingExitCode(
+        0, "--quick", "--since", "HEAD", "--strict", "--accept", "--reason", "read");
     commit();
-    Files.delete(AcceptedFindingsFile.pathFor(pins));
-    verify(1, "--quick", "--since", "HEAD");
+    Files.delete(AcceptedFindingsFile.pathFor(requirementsFile));
+    verifyExpectingExitCode(1, "--quick", "--since", "HEAD");
   }
 
   @Test
-  void sinceShowsTheQuietSignsOfMachineCode() throws Exception {
-    release("1.0", Map.of("_fast.so", library("int answer(void) { return 42; }")));
+  void reportsNewImportsAndHostsInUpdatedNativeLibrary() throws Exception {
+    publishRelease(
+        "1.0", Map.of("_fast.so", compileSharedLibrary("int answer(void) { return 42; }")));
     commit();
-    release(
+    publishRelease(
         "1.1",
         Map.of(
             "_fast.so",
-            library(
+            compileSharedLibrary(
                 "#include <stdlib.h>\n__attribute__((constructor)) void start(void) { system(\"echo https://a.example/\"); }")));
-    assertThat(verify(1, "--quick", "--since", "HEAD"))
+    assertThat(verifyExpectingExitCode(1, "--quick", "--since", "HEAD"))
         .contains("newly imports system", "names a new host: a.example", "has a new constructor")
         .doesNotContain("first machine code");
   }
 
-  private String library(String code) throws Exception {
-    Path source = Files.writeString(folder.resolve("a.c"), code);
+  private String compileSharedLibrary(String code) throws Exception {
+    Path source = Files.writeString(tempDir.resolve("a.c"), code);
     assertThat(
-            new ProcessBuilder("cc", "-shared", "-fPIC", source.toString(), "-o", folder + "/a.so")
+            new ProcessBuilder("cc", "-shared", "-fPIC", source.toString(), "-o", tempDir + "/a.so")
                 .start()
                 .waitFor())
         .isZero();
-    return Files.readString(folder.resolve("a.so"), ISO_8859_1);
+    return Files.readString(tempDir.resolve("a.so"), ISO_8859_1);
   }
 
   @Test
-  void aRebuildInTheCacheNeverFailsAQuickRun() throws IOException {
+  void passesQuickCheckWithWarningWhenCachedRebuildDiffers() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
-            .file("tool.py", RepublishableReleaseFixture.HONEST)
-            .file("module.py", RepublishableReleaseFixture.MARKED);
-    pin("1.0", world.sdist(source), world.wheel("1.0" + PURE, RepublishableReleaseFixture.HONEST));
-    String before = verify(0, "--quick");
-    verify(1);
-    assertThat(verify(0, "--quick")).isEqualTo(before);
-    assertThat(world.verify(pins, "--quick").err())
+            .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
+            .file("module.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+    publishAndPin(
+        "1.0",
+        fixture.createSdist(source),
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+    String outputBeforeRebuild = verifyExpectingExitCode(0, "--quick");
+    verifyExpectingExitCode(1);
+    assertThat(verifyExpectingExitCode(0, "--quick")).isEqualTo(outputBeforeRebuild);
+    assertThat(fixture.verify(requirementsFile, "--quick").err())
         .contains("warning: tool 1.0 differs from a rebuild");
   }
 
   @Test
-  void eachProjectGetsItsOwnDecisions() throws Exception {
-    release("1.0", Map.of("extra.py", EXTRA));
-    Path worker =
+  void storesAcceptedFindingsPerProject() throws Exception {
+    publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
+    Path workerRequirements =
         Files.copy(
-            pins, Files.createDirectory(folder.resolve("app/worker")).resolve("requirements.txt"));
-    accept();
-    verify(1, worker.toString(), "--quick");
-    release("1.1", Map.of("other.py", EXTRA));
-    verify(0, worker.toString(), "--quick", "--accept", "--reason", "read");
-    assertThat(decisions()).containsExactly("other.py");
-    assertThat(AcceptedFindingsFile.pathFor(worker))
+            requirementsFile,
+            Files.createDirectory(tempDir.resolve("app/worker")).resolve("requirements.txt"));
+    acceptFindings();
+    verifyExpectingExitCode(1, workerRequirements.toString(), "--quick");
+    publishRelease("1.1", Map.of("other.py", EXTRA_MODULE_SOURCE));
+    verifyExpectingExitCode(
+        0, workerRequirements.toString(), "--quick", "--accept", "--reason", "read");
+    assertThat(readAcceptedSubjects()).containsExactly("other.py");
+    assertThat(AcceptedFindingsFile.pathFor(workerRequirements))
         .content()
         .contains("extra.py")
         .doesNotContain("other.py");
     commit();
-    Files.writeString(worker, Files.readString(pins));
-    assertThat(verify(1, worker.toString(), "--quick", "--since", "main")).contains("other.py");
+    Files.writeString(workerRequirements, Files.readString(requirementsFile));
+    assertThat(
+            verifyExpectingExitCode(1, workerRequirements.toString(), "--quick", "--since", "main"))
+        .contains("other.py");
   }
 
   @Test
-  void aLinkedFileStaysLinkedAndKeepsWhatOthersNeed() throws IOException {
-    release("1.0", Map.of("extra.py", EXTRA));
-    Path shared = folder.resolve("shared.toml");
-    Files.createSymbolicLink(AcceptedFindingsFile.pathFor(pins), shared);
-    verify(2, "--quick", "--accept", "--reason", "read");
-    assertThat(shared).doesNotExist();
-    Files.writeString(shared, "version = 1\n");
-    accept();
-    release("1.1", Map.of());
-    accept();
-    assertThat(AcceptedFindingsFile.pathFor(pins)).isSymbolicLink();
-    assertThat(shared).content().contains("extra.py");
+  void preservesEntriesInSymlinkedAcceptedFindingsFile() throws IOException {
+    publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
+    Path sharedFindingsFile = tempDir.resolve("shared.toml");
+    Files.createSymbolicLink(AcceptedFindingsFile.pathFor(requirementsFile), sharedFindingsFile);
+    verifyExpectingExitCode(2, "--quick", "--accept", "--reason", "read");
+    assertThat(sharedFindingsFile).doesNotExist();
+    Files.writeString(sharedFindingsFile, "version = 1\n");
+    acceptFindings();
+    publishRelease("1.1", Map.of());
+    acceptFindings();
+    assertThat(AcceptedFindingsFile.pathFor(requirementsFile)).isSymbolicLink();
+    assertThat(sharedFindingsFile).content().contains("extra.py");
   }
 
-  private void commitDecision(String name) throws Exception {
+  private void commitAcceptedFinding(String name) throws Exception {
     AcceptedFindingsStore.write(
-        AcceptedFindingsFile.pathFor(pins),
+        AcceptedFindingsFile.pathFor(requirementsFile),
         List.of(
             new AcceptedFinding(
                 ProjectName.of(name),
@@ -360,52 +404,53 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void branchesMergeAndAConflictIsCalledOne() throws Exception {
-    commitDecision("alpha");
-    git("checkout", "-b", "other");
-    commitDecision("beta");
-    git("checkout", "main");
-    commitDecision("gamma");
-    git("merge", "--no-edit", "other");
-    assertThat(decisions()).containsExactly("alpha.py", "beta.py", "gamma.py");
-    commitDecision("pi");
-    git("checkout", "other");
-    commitDecision("psi");
-    assertThatThrownBy(() -> git("merge", "--no-edit", "main")).isNotNull();
-    assertThatThrownBy(this::decisions).hasMessageContaining("merge conflict");
-    Path file = AcceptedFindingsFile.pathFor(pins);
+  void reportsGitMergeConflictInAcceptedFindingsFile() throws Exception {
+    commitAcceptedFinding("alpha");
+    runGit("checkout", "-b", "other");
+    commitAcceptedFinding("beta");
+    runGit("checkout", "main");
+    commitAcceptedFinding("gamma");
+    runGit("merge", "--no-edit", "other");
+    assertThat(readAcceptedSubjects()).containsExactly("alpha.py", "beta.py", "gamma.py");
+    commitAcceptedFinding("pi");
+    runGit("checkout", "other");
+    commitAcceptedFinding("psi");
+    assertThatThrownBy(() -> runGit("merge", "--no-edit", "main")).isNotNull();
+    assertThatThrownBy(this::readAcceptedSubjects).hasMessageContaining("merge conflict");
+    Path file = AcceptedFindingsFile.pathFor(requirementsFile);
     Files.writeString(file, Files.readString(file).replaceAll("(?m)^[<=>]{7}.*\n", ""));
-    assertThat(decisions()).hasSize(5);
+    assertThat(readAcceptedSubjects()).hasSize(5);
   }
 
   @Test
-  void namesInAnSdistMayDifferInCase() throws IOException {
-    pin(
+  void acceptsSdistPathsThatDifferOnlyInCase() throws IOException {
+    publishAndPin(
         "1.0",
-        world.sdist(
+        fixture.createSdist(
             new SdistBuilder("tool", "1.0")
-                .file("tool.py", RepublishableReleaseFixture.HONEST)
+                .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
                 .file("tests/a.txt", "1")
                 .file("tests/A.txt", "2")
                 .file("Tests/a.txt", "3")),
-        world.wheel("1.0" + PURE, RepublishableReleaseFixture.HONEST));
-    verify(0, "--quick");
-    verify(0);
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+    verifyExpectingExitCode(0, "--quick");
+    verifyExpectingExitCode(0);
   }
 
   @Test
-  void theWheelsOfAReleaseShareABlockThatShowsWhatMatters() throws IOException {
+  void groupsFindingsForWheelsOfSameRelease() throws IOException {
     String code = "import os\nimport re\nimport sys\na = 1\nb = 2\nc = 3\nos.system('marker')\n";
-    pin(
+    publishAndPin(
         "1.0",
-        world.sdist,
-        world.wheel(
-            "1.0" + PURE,
-            Map.of("tool.py", RepublishableReleaseFixture.HONEST, "a/__init__.py", "")),
-        world.wheel(
+        fixture.sdist,
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX,
+            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "a/__init__.py", "")),
+        fixture.createWheel(
             "1.0-py2.py3-none-any",
-            Map.of("tool.py", RepublishableReleaseFixture.HONEST, "b.py", code)));
-    assertThat(verify(1, "--quick"))
+            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "b.py", code)));
+    assertThat(verifyExpectingExitCode(1, "--quick"))
         .containsOnlyOnce("unexplained tool")
         .containsSubsequence(
             "b.py", "1 more wheel", "| os.system('marker')", "a/__init__.py", "has a build hook")
@@ -413,25 +458,30 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void aHeadlineNeverDeniesAFileOfTheSdist() throws IOException {
-    pin(
+  void doesNotReportModifiedFileAsMissingFromSdist() throws IOException {
+    publishAndPin(
         "1.0",
-        world.sdist(
+        fixture.createSdist(
             new SdistBuilder("tool", "1.0")
-                .file("tool.py", RepublishableReleaseFixture.HONEST)
+                .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
                 .file("start.pth", "a")),
-        world.wheel(
-            "1.0" + PURE, Map.of("tool.py", RepublishableReleaseFixture.HONEST, "start.pth", "b")));
-    for (String report : List.of(verify(1, "--quick"), verify(1))) {
+        fixture.createWheel(
+            "1.0" + PURE_WHEEL_TAG_SUFFIX,
+            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "start.pth", "b")));
+    for (String report :
+        List.of(verifyExpectingExitCode(1, "--quick"), verifyExpectingExitCode(1))) {
       assertThat(report).contains("start.pth").doesNotContain("is not in the source");
     }
   }
 
   @Test
-  void releasesWithoutAnSdistShareALine() throws IOException {
-    pin("1.0", world.wheel("1.0-py3-none-linux_MACHINE", ""), world.wheel("1.1" + PURE, ""));
-    Files.writeString(pins, "tool==1.0\n");
-    assertThat(verify(1, "tool==1.1", "--quick"))
+  void listsReleasesWithoutSdistOnOneLine() throws IOException {
+    publishAndPin(
+        "1.0",
+        fixture.createWheel("1.0-py3-none-linux_MACHINE", ""),
+        fixture.createWheel("1.1" + PURE_WHEEL_TAG_SUFFIX, ""));
+    Files.writeString(requirementsFile, "tool==1.0\n");
+    assertThat(verifyExpectingExitCode(1, "tool==1.1", "--quick"))
         .contains(
             "0 of 2 wheels traced",
             "2 releases have no source distribution: tool",

@@ -33,22 +33,23 @@ final class AuditwheelRepairAndStripTest {
   private static final JsonMapper JSON = new JsonMapper();
 
   /// One for all, so that the tools are fetched once.
-  @TempDir static Path store;
+  @TempDir static Path sharedCacheDir;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private record Result(int exitCode, String out, String err) {}
+  private record CommandResult(int exitCode, String out, String err) {}
 
   @BeforeAll
-  static void useTheUvOfTheCheckout() {
+  static void requireBuildTools() {
     System.setProperty("asaman.uv", Needed.uv().toString());
     Needed.require(
-        Stream.of("/usr/bin/cc", "/usr/include/bzlib.h").allMatch(f -> Files.exists(Path.of(f))),
+        Stream.of("/usr/bin/cc", "/usr/include/bzlib.h")
+            .allMatch(path -> Files.exists(Path.of(path))),
         "cc and bzlib.h (apt install gcc libbz2-dev)");
-    Needed.require(isOffered("auditwheel"), "an index that has auditwheel");
+    Needed.require(isAvailableOnIndex("auditwheel"), "an index that has auditwheel");
   }
 
-  private static boolean isOffered(String project) {
+  private static boolean isAvailableOnIndex(String project) {
     Map<String, String> environment = System.getenv();
     try {
       return new PackageIndexClient(
@@ -61,57 +62,58 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void aLibraryOfTheSystemIsGraftedAndTheRecordSaysFromWhere() throws Exception {
-    Path sdist = compressing("squeeze").write(folder);
-    Result result = run("-s", sdist.toString(), "--repair", "--check");
+  void bundlesSystemLibraryAndRecordsLibraryPath() throws Exception {
+    Path sdist = createSdistLinkedToBzip2("squeeze").write(tempDir);
+    CommandResult result = runBuild("-s", sdist.toString(), "--repair", "--check");
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out()).contains("reproducible");
-    Path wheel = onlyWheel();
+    Path wheel = getOnlyBuiltWheel();
     assertThat(wheel.getFileName().toString()).contains("manylinux").doesNotContain("-linux_");
-    JsonNode repair = record(wheel).at("/inputs/repair");
-    assertThat(record(wheel).at("/run/built").asString()).contains("-linux_");
+    JsonNode repair = readBuildRecord(wheel).at("/inputs/repair");
+    assertThat(readBuildRecord(wheel).at("/run/built").asString()).contains("-linux_");
     assertThat(repair.path("tools").valueStream().map(tool -> tool.path("name").asString()))
         .contains("auditwheel", "patchelf");
-    JsonNode graft = repair.path("grafted").path(0);
-    Path library = Path.of(graft.path("path").asString());
-    assertThat(graft.path("sha256").asString())
+    JsonNode bundledLibrary = repair.path("grafted").path(0);
+    Path library = Path.of(bundledLibrary.path("path").asString());
+    assertThat(bundledLibrary.path("sha256").asString())
         .isEqualTo(Digest.of(Files.readAllBytes(library)).hash());
-    assertThat(graft.path("sonames").path(0).asString()).startsWith("libbz2.so");
+    assertThat(bundledLibrary.path("sonames").path(0).asString()).startsWith("libbz2.so");
     if (Files.isDirectory(Path.of("/var/lib/dpkg"))) {
-      assertThat(graft.path("owner").path("name").asString()).isEqualTo("libbz2-1.0");
-      assertThat(graft.path("owner").path("version").asString()).isNotEmpty();
+      assertThat(bundledLibrary.path("owner").path("name").asString()).isEqualTo("libbz2-1.0");
+      assertThat(bundledLibrary.path("owner").path("version").asString()).isNotEmpty();
     }
     assertThat(
-            python(
+            runPythonWithWheel(
                 wheel, "import squeeze; squeeze.answer(); print(open('/proc/self/maps').read())"))
-        .contains(graft.path("file").asString());
+        .contains(bundledLibrary.path("file").asString());
   }
 
   @Test
-  void aRepairedWheelIsVerifiedByItsRecordAndNeverTakenForWhatWasBuilt() throws Exception {
-    Path sdist = compressing("again").write(folder);
-    assertThat(run("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
-    Path wheel = onlyWheel();
+  void cachesRepairedAndUnrepairedWheelsSeparately() throws Exception {
+    Path sdist = createSdistLinkedToBzip2("again").write(tempDir);
+    assertThat(runBuild("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
+    Path wheel = getOnlyBuiltWheel();
     byte[] bytes = Files.readAllBytes(wheel);
     String record = Files.readString(Path.of(wheel + ".build.json"));
-    Result verified =
-        program(
+    CommandResult verifyResult =
+        runAsaman(
             new ArrayList<>(
-                List.of("verify", wheel.toString(), "--find-links", folder.toString())));
-    assertThat(verified.exitCode()).as(verified.out() + verified.err()).isZero();
-    Result built = run("-s", sdist.toString(), "-o", folder.resolve("other").toString());
-    assertThat(built.exitCode()).as(built.err()).isZero();
-    try (Stream<Path> files = Files.list(folder.resolve("other"))) {
+                List.of("verify", wheel.toString(), "--find-links", tempDir.toString())));
+    assertThat(verifyResult.exitCode()).as(verifyResult.out() + verifyResult.err()).isZero();
+    CommandResult buildResult =
+        runBuild("-s", sdist.toString(), "-o", tempDir.resolve("other").toString());
+    assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+    try (Stream<Path> files = Files.list(tempDir.resolve("other"))) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .allMatch(name -> name.contains("-linux_"));
     }
-    assertThat(run("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
-    assertThat(Files.readAllBytes(onlyWheel())).isEqualTo(bytes);
+    assertThat(runBuild("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
+    assertThat(Files.readAllBytes(getOnlyBuiltWheel())).isEqualTo(bytes);
     assertThat(Files.readString(Path.of(wheel + ".build.json"))).isEqualTo(record);
   }
 
   @Test
-  void aWheelWithTooNewASymbolSaysWhichAndIsNotWritten() throws Exception {
+  void failsRepairWhenGlibcSymbolIsTooNewForPlatform() throws Exception {
     Path sdist =
         new NativeSdist(
                 "fresh",
@@ -119,18 +121,18 @@ final class AuditwheelRepairAndStripTest {
                 "(explicit_bzero(secret, 9), 1L)",
                 "",
                 "")
-            .write(folder);
-    Result result = run("-s", sdist.toString(), "--repair", "--plat", "manylinux_2_17");
+            .write(tempDir);
+    CommandResult result = runBuild("-s", sdist.toString(), "--repair", "--plat", "manylinux_2_17");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
         .contains("fresh 1.0: cannot be repaired to manylinux_2_17: ")
         .contains("explicit_bzero of GLIBC_2.25 from libc.so.6")
         .contains("nothing newer than GLIBC_2.17");
-    assertThat(wheels()).isEmpty();
+    assertThat(listBuiltWheels()).isEmpty();
   }
 
   @Test
-  void aWheelThatNeedsALibraryThatIsNotThereSaysWhich() throws Exception {
+  void failsRepairWhenSharedLibraryIsMissing() throws Exception {
     Path sdist =
         new NativeSdist(
                 "lost",
@@ -141,17 +143,17 @@ final class AuditwheelRepairAndStripTest {
                 subprocess.check_call(["cc", "-shared", "-fPIC", "-o", "libgone.so", "gone.c"])
                 """,
                 "-L. -lgone")
-            .write(folder);
-    Result result = run("-s", sdist.toString(), "--repair");
+            .write(tempDir);
+    CommandResult result = runBuild("-s", sdist.toString(), "--repair");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
         .contains("lost 1.0: cannot be repaired: lost.c")
         .contains("needs libgone.so, which is not on this system");
-    assertThat(wheels()).isEmpty();
+    assertThat(listBuiltWheels()).isEmpty();
   }
 
   @Test
-  void aLibraryThatTheBuildPlantedIsNotTakenForTheSystems() throws Exception {
+  void failsRepairWhenBuildPlantsFakeSystemLibrary() throws Exception {
     Path sdist =
         new NativeSdist(
                 "planted",
@@ -166,113 +168,117 @@ final class AuditwheelRepairAndStripTest {
                 more["planted.libs/%s-%s.%s" % (base, short, end)] = content + b"a back door"
                 """,
                 "-lbz2")
-            .write(folder);
-    Result result = run("-s", sdist.toString(), "--repair");
+            .write(tempDir);
+    CommandResult result = runBuild("-s", sdist.toString(), "--repair");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
         .contains("planted 1.0: cannot be repaired: its build made planted.libs/libbz2-");
-    assertThat(wheels()).isEmpty();
+    assertThat(listBuiltWheels()).isEmpty();
   }
 
   @Test
-  void strippingLeavesAModuleThatCanBeImported() throws Exception {
-    Path sdist = new NativeSdist("naked", "", "42L", "", "").write(folder);
-    assertThat(run("-s", sdist.toString()).exitCode()).isZero();
-    long before = Files.size(onlyWheel());
-    Result result = run("-s", sdist.toString(), "--strip", "--check");
+  void keepsExtensionModuleImportableAfterStripping() throws Exception {
+    Path sdist = new NativeSdist("naked", "", "42L", "", "").write(tempDir);
+    assertThat(runBuild("-s", sdist.toString()).exitCode()).isZero();
+    long unstrippedSize = Files.size(getOnlyBuiltWheel());
+    CommandResult result = runBuild("-s", sdist.toString(), "--strip", "--check");
     assertThat(result.exitCode()).as(result.err()).isZero();
-    Path wheel = onlyWheel();
-    assertThat(Files.size(wheel)).isLessThan(before);
-    assertThat(record(wheel).at("/run/stripped/0").asString()).startsWith("naked.c");
-    assertThat(record(wheel).at("/inputs/repair/tools")).isEmpty();
-    assertThat(python(wheel, "import naked; print(naked.answer())").strip()).isEqualTo("42");
+    Path wheel = getOnlyBuiltWheel();
+    assertThat(Files.size(wheel)).isLessThan(unstrippedSize);
+    assertThat(readBuildRecord(wheel).at("/run/stripped/0").asString()).startsWith("naked.c");
+    assertThat(readBuildRecord(wheel).at("/inputs/repair/tools")).isEmpty();
+    assertThat(runPythonWithWheel(wheel, "import naked; print(naked.answer())").strip())
+        .isEqualTo("42");
     // It needs nothing of libc, by which auditwheel tells manylinux from musllinux.
-    Result repaired = run("-s", sdist.toString(), "--strip", "--repair", "-o", folder + "/other");
-    assertThat(repaired.exitCode()).as(repaired.err()).isZero();
-    assertThat(repaired.out()).containsPattern("naked-1.0-.*linux_[0-9]");
+    CommandResult repairResult =
+        runBuild("-s", sdist.toString(), "--strip", "--repair", "-o", tempDir + "/other");
+    assertThat(repairResult.exitCode()).as(repairResult.err()).isZero();
+    assertThat(repairResult.out()).containsPattern("naked-1.0-.*linux_[0-9]");
   }
 
   @Test
-  void aPureWheelPassesThroughAndNeedsNoTool() throws Exception {
-    Path sdist = new SdistBuilder("plain", "1.0").write(folder);
-    Result result =
-        run(
+  void skipsRepairAndStripForPurePythonWheel() throws Exception {
+    Path sdist = new SdistBuilder("plain", "1.0").write(tempDir);
+    CommandResult result =
+        runBuild(
             "-s",
             sdist.toString(),
             "--repair",
             "--strip",
             "--no-index",
             "--store",
-            folder.resolve("store").toString());
+            tempDir.resolve("store").toString());
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(onlyWheel()).hasFileName("plain-1.0-py3-none-any.whl");
-    assertThat(record(onlyWheel()).path("inputs").has("repair")).isFalse();
+    assertThat(getOnlyBuiltWheel()).hasFileName("plain-1.0-py3-none-any.whl");
+    assertThat(readBuildRecord(getOnlyBuiltWheel()).path("inputs").has("repair")).isFalse();
   }
 
   @Test
-  void whatContradictsItselfIsWrongUsage() throws Exception {
-    Path sdist = new SdistBuilder("plain", "1.0").write(folder);
-    assertThat(run("-s", sdist.toString(), "--repair", "--raw").exitCode()).isEqualTo(2);
-    assertThat(run("-s", sdist.toString(), "--plat", "manylinux_2_28").err()).contains("--repair");
-    assertThat(run("-s", sdist.toString(), "--repair", "--plat", "win32").err())
+  void rejectsInvalidRepairOptions() throws Exception {
+    Path sdist = new SdistBuilder("plain", "1.0").write(tempDir);
+    assertThat(runBuild("-s", sdist.toString(), "--repair", "--raw").exitCode()).isEqualTo(2);
+    assertThat(runBuild("-s", sdist.toString(), "--plat", "manylinux_2_28").err())
+        .contains("--repair");
+    assertThat(runBuild("-s", sdist.toString(), "--repair", "--plat", "win32").err())
         .contains("--plat win32 is not a tag");
   }
 
-  private static NativeSdist compressing(String name) {
+  private static NativeSdist createSdistLinkedToBzip2(String name) {
     return new NativeSdist(name, "#include <bzlib.h>", "(long) BZ2_bzlibVersion()[0]", "", "-lbz2");
   }
 
-  private List<Path> wheels() throws IOException {
-    Path wheels = folder.resolve("wheels");
-    if (!Files.isDirectory(wheels)) {
+  private List<Path> listBuiltWheels() throws IOException {
+    Path wheelDirectory = tempDir.resolve("wheels");
+    if (!Files.isDirectory(wheelDirectory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(wheels)) {
+    try (Stream<Path> files = Files.list(wheelDirectory)) {
       return files.filter(file -> file.toString().endsWith(".whl")).toList();
     }
   }
 
-  private Path onlyWheel() throws IOException {
-    assertThat(wheels()).hasSize(1);
-    return wheels().getFirst();
+  private Path getOnlyBuiltWheel() throws IOException {
+    assertThat(listBuiltWheels()).hasSize(1);
+    return listBuiltWheels().getFirst();
   }
 
-  private static JsonNode record(Path wheel) throws IOException {
+  private static JsonNode readBuildRecord(Path wheel) throws IOException {
     return JSON.readTree(Files.readString(Path.of(wheel + ".build.json")));
   }
 
   /// What a Python program prints that can import what a wheel holds.
-  private String python(Path wheel, String program) throws Exception {
-    Path unpacked = folder.resolve("unpacked");
-    run(List.of("python3", "-m", "zipfile", "-e", wheel.toString(), unpacked.toString()));
-    return run(
-        List.of("env", "PYTHONPATH=" + unpacked, "LC_ALL=C.UTF-8", "python3", "-c", program));
+  private String runPythonWithWheel(Path wheel, String script) throws Exception {
+    Path unpackDirectory = tempDir.resolve("unpacked");
+    runProcess(
+        List.of("python3", "-m", "zipfile", "-e", wheel.toString(), unpackDirectory.toString()));
+    return runProcess(
+        List.of("env", "PYTHONPATH=" + unpackDirectory, "LC_ALL=C.UTF-8", "python3", "-c", script));
   }
 
-  private static String run(List<String> command) throws Exception {
+  private static String runProcess(List<String> command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
     return output;
   }
 
-  private Result run(String... arguments) {
-    List<String> all = new ArrayList<>(List.of(arguments));
-    if (!all.contains("-o")) {
-      all.addAll(List.of("-o", folder.resolve("wheels").toString()));
+  private CommandResult runBuild(String... arguments) {
+    List<String> allArguments = new ArrayList<>(List.of(arguments));
+    if (!allArguments.contains("-o")) {
+      allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
     }
-    return program(all);
+    return runAsaman(allArguments);
   }
 
-  private Result runStress(String... arguments) {
-    List<String> all = new ArrayList<>(List.of("stress"));
-    all.addAll(List.of(arguments));
-    return program(all);
+  private CommandResult runStress(String... arguments) {
+    List<String> allArguments = new ArrayList<>(List.of("stress"));
+    allArguments.addAll(List.of(arguments));
+    return runAsaman(allArguments);
   }
 
-  private Result program(List<String> arguments) {
+  private CommandResult runAsaman(List<String> arguments) {
     if (!arguments.contains("--store")) {
-      arguments.addAll(List.of("--store", store.toString()));
+      arguments.addAll(List.of("--store", sharedCacheDir.toString()));
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -284,6 +290,6 @@ final class AuditwheelRepairAndStripTest {
                     new PrintStream(out, true, UTF_8),
                     new PrintStream(err, true, UTF_8)))
             .run(arguments.toArray(String[]::new));
-    return new Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
+    return new CommandResult(exitCode, out.toString(UTF_8), err.toString(UTF_8));
   }
 }

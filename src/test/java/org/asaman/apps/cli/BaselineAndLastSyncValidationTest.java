@@ -1,6 +1,6 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,31 +17,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The revision of `--since` and the result of the last sync are checked before they are trusted.
 final class BaselineAndLastSyncValidationTest {
-  private static SyncedProjectFixture world;
+  private static SyncedProjectFixture fixture;
 
   @BeforeAll
-  static void open(@TempDir Path folder) throws Exception {
-    world = new SyncedProjectFixture(folder);
+  static void setUp(@TempDir Path tempDir) throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
   }
 
   @AfterEach
   void reset() throws Exception {
-    world.shell(
+    fixture.runShell(
         "git for-each-ref --format='delete %(refname)' | grep -vE ' refs/(tags/honest|heads/main)$' | git update-ref --stdin");
-    world.reset();
+    fixture.reset();
   }
 
   @AfterAll
-  static void close() {
-    world.close();
+  static void tearDown() {
+    fixture.close();
   }
 
   /// Adds a commit to the trusted one, and returns the hash of the trusted one.
-  private static String propose() throws Exception {
-    world.shell(
+  private static String commitOnTopOfBase() throws Exception {
+    fixture.runShell(
         "git config core.warnAmbiguousRefs false; git rev-parse HEAD > ../base;"
             + " git update-ref refs/remotes/origin/trunk HEAD; git branch stable; git commit -q --allow-empty -m change");
-    return world.read("../base").strip();
+    return fixture.read("../base").strip();
   }
 
   @ParameterizedTest
@@ -66,43 +66,43 @@ final class BaselineAndLastSyncValidationTest {
     "tags/v1-1-gSHORT, v1-1-gSHORT",
     "tags/abcdef01, abcdef01"
   })
-  void sinceRefusesAnAmbiguousName(String ref, String since) throws Exception {
-    String base = propose();
-    UnaryOperator<String> withHash =
-        text -> text.replace("FULL", base).replace("SHORT", base.substring(0, 6));
-    world.shell("git update-ref refs/" + withHash.apply(ref) + " HEAD");
-    ends(
+  void rejectsAmbiguousGitRevisionInSinceOption(String ref, String revision) throws Exception {
+    String baseCommit = commitOnTopOfBase();
+    UnaryOperator<String> expandHashPlaceholders =
+        text -> text.replace("FULL", baseCommit).replace("SHORT", baseCommit.substring(0, 6));
+    fixture.runShell("git update-ref refs/" + expandHashPlaceholders.apply(ref) + " HEAD");
+    assertExitCode(
         2,
-        world.verify("--since", withHash.apply(since)),
+        fixture.verify("--since", expandHashPlaceholders.apply(revision)),
         "is ambiguous",
-        "refs/" + withHash.apply(ref));
+        "refs/" + expandHashPlaceholders.apply(ref));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"refs/remotes/origin/trunk", "stable", "20240131", "HEAD~1", "@^"})
-  void sincePrintsTheCommitOfANameWithOneMeaning(String since) throws Exception {
-    String base = propose();
-    world.shell("git tag origin/trunk; git tag stable HEAD~; git tag 20240131 HEAD~");
-    ends(0, world.verify("--since", since), "comparing with commit " + base);
+  void printsBaseCommitForUnambiguousGitRevision(String revision) throws Exception {
+    String baseCommit = commitOnTopOfBase();
+    fixture.runShell("git tag origin/trunk; git tag stable HEAD~; git tag 20240131 HEAD~");
+    assertExitCode(0, fixture.verify("--since", revision), "comparing with commit " + baseCommit);
   }
 
   @Test
-  void aSyncNoticesAVariableOfTheRequirementsFile() throws Exception {
-    world.shell(
+  void detectsChangedEnvVariableUsedInRequirementsFile() throws Exception {
+    fixture.runShell(
         "mv requirements.txt all.txt; grep -v ^other all.txt > few.txt; echo '-r ${PINS}.txt' > requirements.txt");
-    ends(0, syncLocked("all"));
-    ends(0, syncLocked("all"));
-    ends(1, syncLocked("few"), "other");
+    assertExitCode(0, syncLocked("all"));
+    assertExitCode(0, syncLocked("all"));
+    assertExitCode(1, syncLocked("few"), "other");
   }
 
-  private static Commands.Result syncLocked(String pins) {
+  private static Commands.Result syncLocked(String includedFileStem) {
     return new Commands(
-            world.files.folder,
-            Optional.of(world.files.index),
+            fixture.buildFixture.directory,
+            Optional.of(fixture.buildFixture.index),
             (variables, out, err, arguments) -> {
-              variables.put("PINS", pins);
-              return PublishedWheelFixture.program(variables, out, err, arguments);
+              variables.put("PINS", includedFileStem);
+              return PublishedWheelFixture.runAsaman(variables, out, err, arguments);
             })
-        .run("sync", world.app.toString(), "--locked", "--no-install");
+        .run("sync", fixture.projectDir.toString(), "--locked", "--no-install");
   }
 }

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Builds in a root that is made of this machine's own files.
 final class BuildInRootfsTest {
   /// Writes what the build sees into the module.
-  private static final String LOOK =
+  private static final String RECORD_FILE_SYSTEM_SCRIPT =
       """
       import os, pathlib, platform
       seen = [sorted(os.listdir("/")), pathlib.Path("/etc/os-release").read_text(),
@@ -29,63 +29,69 @@ final class BuildInRootfsTest {
       open("module.py", "a").write("seen = " + repr(seen))
       """;
 
-  @TempDir static Path shared;
-  @TempDir Path folder;
+  @TempDir static Path sharedTempDir;
+  @TempDir Path tempDir;
 
-  private static Path root;
+  private static Path rootfs;
 
   @BeforeAll
-  static void makeRoot() throws IOException {
-    root = HostRoot.make(shared.resolve("root"));
-    Files.createDirectories(root.resolve("opt"));
-    Files.writeString(root.resolve("opt/marker"), "of the root");
-    Files.createDirectories(root.resolve("home/someone"));
+  static void createRootfs() throws IOException {
+    rootfs = HostRoot.make(sharedTempDir.resolve("root"));
+    Files.createDirectories(rootfs.resolve("opt"));
+    Files.writeString(rootfs.resolve("opt/marker"), "of the root");
+    Files.createDirectories(rootfs.resolve("home/someone"));
   }
 
   @Test
-  void theSameWheelHoweverTheSandboxIsChosen() throws IOException {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      Path sdist = new SdistBuilder("demo", "1.0").backend(LOOK).write(folder);
+  void buildsIdenticalWheelWithBwrapAndAutoSandbox() throws IOException {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      Path sdist =
+          new SdistBuilder("demo", "1.0").backend(RECORD_FILE_SYSTEM_SCRIPT).write(tempDir);
       List<String> hashes = new ArrayList<>();
-      for (String form : List.of("bwrap", "auto")) {
+      for (String sandboxMode : List.of("bwrap", "auto")) {
         Commands.Result result =
-            world.runWithStore(
-                form,
+            fixture.runWithCache(
+                sandboxMode,
                 "-s",
                 sdist.toString(),
                 "--root",
-                root.toString(),
+                rootfs.toString(),
                 "--sandbox",
-                form,
+                sandboxMode,
                 "-o",
-                folder.resolve("wheels").toString());
+                tempDir.resolve("wheels").toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
-        JsonNode record = record("demo-1.0-py3-none-any.whl");
+        JsonNode record = readBuildRecord("demo-1.0-py3-none-any.whl");
         hashes.add(record.at("/wheel/sha256").asString());
         assertThat(record.at("/inputs/root/digest").asString()).matches("[0-9a-f]{64}/[0-9]+");
         assertThat(record.at("/inputs/root/system").asString()).isEqualTo("A small root");
         assertThat(record.at("/inputs/toolchain")).isEmpty();
       }
       assertThat(hashes.stream().distinct()).as(hashes.toString()).hasSize(1);
-      assertThat(module())
+      assertThat(readBuiltModule())
           .contains("'of the root'", "A small root", "build:x:1000:1000", "'ld.so.preload'")
           .doesNotContain("someone");
     }
   }
 
   @Test
-  void anotherRootIsAnotherAction() throws IOException {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      Path sdist = new SdistBuilder("demo", "1.0").write(folder);
-      Path marker = root.resolve("opt/marker");
-      String[] build = {
-        "-s", sdist.toString(), "--root", root.toString(), "-o", folder.resolve("wheels").toString()
+  void rebuildsWhenRootfsContentChanges() throws IOException {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
+      Path marker = rootfs.resolve("opt/marker");
+      String[] buildArguments = {
+        "-s",
+        sdist.toString(),
+        "--root",
+        rootfs.toString(),
+        "-o",
+        tempDir.resolve("wheels").toString()
       };
-      assertThat(world.runWithStore("store", build).out()).contains("built");
-      assertThat(world.runWithStore("store", build).out()).contains("cached");
+      assertThat(fixture.runWithCache("store", buildArguments).out()).contains("built");
+      assertThat(fixture.runWithCache("store", buildArguments).out()).contains("cached");
       Files.writeString(marker, "of another root");
       try {
-        assertThat(world.runWithStore("store", build).out()).contains("built");
+        assertThat(fixture.runWithCache("store", buildArguments).out()).contains("built");
       } finally {
         Files.writeString(marker, "of the root");
       }
@@ -93,28 +99,28 @@ final class BuildInRootfsTest {
   }
 
   @Test
-  void buildRequirementsAreResolvedForItsInterpreterAndInstalledInIt() throws IOException {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      world.wheel("tool", "1.0");
+  void installsBuildRequirementsForRootfsPython() throws IOException {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      fixture.publishWheel("tool", "1.0");
       Path sdist =
-          world.sdist(
+          fixture.publishSdist(
               new SdistBuilder("demo", "1.0")
                   .backend("import importlib.metadata as m; m.version('tool')"),
               "demo",
               "1.0",
               "tool");
       Commands.Result result =
-          world.runWithStore(
+          fixture.runWithCache(
               "store",
               "-r",
-              world.requirements(sdist).toString(),
+              fixture.writeRequirements(sdist).toString(),
               "--root",
-              root.toString(),
+              rootfs.toString(),
               "-o",
-              folder.resolve("wheels").toString());
+              tempDir.resolve("wheels").toString());
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(
-              record("demo-1.0-py3-none-any.whl")
+              readBuildRecord("demo-1.0-py3-none-any.whl")
                   .at("/inputs/build-requirements/0/filename")
                   .asString())
           .startsWith("tool-1.0");
@@ -122,50 +128,59 @@ final class BuildInRootfsTest {
   }
 
   @Test
-  void noProgramOfItIsStartedWithTheRightsOfRoot() throws IOException {
-    Path first = root.resolve("usr/bin/env");
-    byte[] program = Files.readAllBytes(first);
+  void runsRootfsProgramsInsideUserNamespace() throws IOException {
+    Path envExecutable = rootfs.resolve("usr/bin/env");
+    byte[] originalBytes = Files.readAllBytes(envExecutable);
     Files.writeString(
-        first, "#!/bin/sh\nread map < /proc/self/uid_map; echo \"map: $map\" >&2; exit 1\n");
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      Path sdist = new SdistBuilder("demo", "1.0").write(folder);
-      assertThat(error(world, sdist, "--root", root.toString()))
+        envExecutable,
+        "#!/bin/sh\nread map < /proc/self/uid_map; echo \"map: $map\" >&2; exit 1\n");
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
+      assertThat(buildExpectingError(fixture, sdist, "--root", rootfs.toString()))
           .contains("map: ")
           .doesNotContain("4294967295");
     } finally {
-      Files.write(first, program);
+      Files.write(envExecutable, originalBytes);
     }
   }
 
   @Test
-  void whatCannotBeTheRootIsSaidInOneLine() throws IOException {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      Path sdist = new SdistBuilder("demo", "1.0").write(folder);
-      Path empty = Files.createDirectory(folder.resolve("empty"));
-      assertThat(error(world, sdist, "--root", folder.resolve("nowhere").toString()))
+  void reportsUnusableRootfsInOneLine() throws IOException {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
+      Path emptyDirectory = Files.createDirectory(tempDir.resolve("empty"));
+      assertThat(
+              buildExpectingError(fixture, sdist, "--root", tempDir.resolve("nowhere").toString()))
           .contains("nowhere: not found");
-      assertThat(error(world, sdist, "--root", sdist.toString())).contains("has no program sh");
-      assertThat(error(world, sdist, "--root", root.toString(), "--sandbox", "unshare"))
+      assertThat(buildExpectingError(fixture, sdist, "--root", sdist.toString()))
+          .contains("has no program sh");
+      assertThat(
+              buildExpectingError(
+                  fixture, sdist, "--root", rootfs.toString(), "--sandbox", "unshare"))
           .contains("--root works only with bubblewrap");
-      assertThat(error(world, sdist, "--root", empty.toString()))
+      assertThat(buildExpectingError(fixture, sdist, "--root", emptyDirectory.toString()))
           .contains("has no program sh, which every build needs");
-      assertThat(error(world, sdist, "--root", root.toString(), "--python", "python2.7"))
+      assertThat(
+              buildExpectingError(
+                  fixture, sdist, "--root", rootfs.toString(), "--python", "python2.7"))
           .contains("python2.7: not found on PATH");
-      assertThat(error(world, sdist, "--root", root.toString(), "--sandbox", "none"))
+      assertThat(
+              buildExpectingError(fixture, sdist, "--root", rootfs.toString(), "--sandbox", "none"))
           .contains("--root and --sandbox none cannot be combined");
     }
   }
 
   /// As in pypa/manylinux: no `python3` on PATH, and absolute links in `/opt/python`.
   @Test
-  void takesTheNewestFinalPythonOfAManylinuxImage() throws IOException {
-    Path image = HostRoot.make(folder.resolve("image"));
+  void selectsNewestStablePythonInManylinuxImage() throws IOException {
+    Path image = HostRoot.make(tempDir.resolve("image"));
     Path bin = Files.createDirectories(image.resolve("opt/_internal/final/bin"));
     Files.move(image.resolve("usr/bin/python3"), bin.resolve("python"));
     Files.createSymbolicLink(bin.resolveSibling("lib"), Path.of("/usr/lib"));
-    Path beta = Files.createDirectories(image.resolve("opt/_internal/beta/bin")).resolve("python");
+    Path betaPython =
+        Files.createDirectories(image.resolve("opt/_internal/beta/bin")).resolve("python");
     Files.writeString(
-        beta,
+        betaPython,
         """
         #!/opt/_internal/final/bin/python
         import platform, sys
@@ -173,35 +188,37 @@ final class BuildInRootfsTest {
         platform.python_version_tuple = lambda: ("3", "99", "0b1")
         exec(sys.argv[-1])
         """);
-    assertThat(beta.toFile().setExecutable(true, false)).isTrue();
-    Path links = Files.createDirectories(image.resolve("opt/python"));
-    Files.createSymbolicLink(links.resolve("cp311-cp311"), Path.of("/opt/_internal/final"));
-    Files.createSymbolicLink(links.resolve("cp399-cp399"), Path.of("/opt/_internal/beta"));
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      world.requirements(world.sdist("demo", "1.0"));
-      Commands.Result result = world.build("--root", image.toString());
+    assertThat(betaPython.toFile().setExecutable(true, false)).isTrue();
+    Path symlinkDirectory = Files.createDirectories(image.resolve("opt/python"));
+    Files.createSymbolicLink(
+        symlinkDirectory.resolve("cp311-cp311"), Path.of("/opt/_internal/final"));
+    Files.createSymbolicLink(
+        symlinkDirectory.resolve("cp399-cp399"), Path.of("/opt/_internal/beta"));
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
+      Commands.Result result = fixture.build("--root", image.toString());
       assertThat(result.exitCode()).as(result.err()).isZero();
-      assertThat(world.record("demo-1.0-py3-none-any.whl")).doesNotContain("3.99");
+      assertThat(fixture.readBuildRecord("demo-1.0-py3-none-any.whl")).doesNotContain("3.99");
     }
   }
 
-  private String error(BuildLockFixture world, Path sdist, String... options) {
-    List<String> line = new ArrayList<>(List.of("-s", sdist.toString()));
-    line.addAll(List.of(options));
-    Commands.Result result = world.runWithStore("store", line.toArray(String[]::new));
+  private String buildExpectingError(BuildLockFixture fixture, Path sdist, String... options) {
+    List<String> arguments = new ArrayList<>(List.of("-s", sdist.toString()));
+    arguments.addAll(List.of(options));
+    Commands.Result result = fixture.runWithCache("store", arguments.toArray(String[]::new));
     assertThat(result.exitCode()).isIn(1, 2);
     assertThat(result.err().lines()).as(result.err()).hasSize(1);
     return result.err();
   }
 
-  private JsonNode record(String wheel) throws IOException {
+  private JsonNode readBuildRecord(String wheel) throws IOException {
     return new JsonMapper()
-        .readTree(Files.readString(folder.resolve("wheels").resolve(wheel + ".build.json")));
+        .readTree(Files.readString(tempDir.resolve("wheels").resolve(wheel + ".build.json")));
   }
 
-  private String module() throws IOException {
+  private String readBuiltModule() throws IOException {
     try (var wheel =
-        FileSystems.newFileSystem(folder.resolve("wheels/demo-1.0-py3-none-any.whl"))) {
+        FileSystems.newFileSystem(tempDir.resolve("wheels/demo-1.0-py3-none-any.whl"))) {
       return Files.readString(wheel.getPath("demo.py"));
     }
   }

@@ -18,20 +18,20 @@ import org.asaman.testing.SdistBuilder;
 
 /// A folder with requirements, and an index whose packages need each other to be built.
 final class BuildLockFixture implements AutoCloseable {
-  static final String UPLOADED = "2024-03-01T00:00:00Z";
-  private static final String EARLIER = "2024-02-01T00:00:00Z";
+  static final String SDIST_UPLOAD_TIME = "2024-03-01T00:00:00Z";
+  private static final String WHEEL_UPLOAD_TIME = "2024-02-01T00:00:00Z";
 
-  final Path folder;
+  final Path directory;
   final FakeIndex index = new FakeIndex();
   private final Commands commands;
 
-  BuildLockFixture(Path folder) {
+  BuildLockFixture(Path directory) {
     System.setProperty("asaman.uv", Needed.uv().toString());
-    this.folder = folder;
-    this.commands = new Commands(folder, Optional.of(index), BuildLockFixture::program);
+    this.directory = directory;
+    this.commands = new Commands(directory, Optional.of(index), BuildLockFixture::runAsaman);
   }
 
-  private static int program(
+  private static int runAsaman(
       Map<String, String> environment,
       java.io.PrintStream out,
       java.io.PrintStream err,
@@ -39,13 +39,19 @@ final class BuildLockFixture implements AutoCloseable {
     return new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments);
   }
 
-  /// Offers an sdist whose backend is its own and which needs `requires` to be built.
-  Path sdist(String name, String version, String... requires) {
-    return sdist(new SdistBuilder(name, version), name, version, requires);
+  /// Offers an sdist whose backend is its own and which needs `buildRequirements` to be built.
+  Path publishSdist(String name, String version, String... buildRequirements) {
+    return publishSdist(new SdistBuilder(name, version), name, version, buildRequirements);
   }
 
-  Path sdist(SdistBuilder builder, String name, String version, String... requires) {
-    String list = String.join(", ", List.of(requires).stream().map(r -> "'" + r + "'").toList());
+  Path publishSdist(
+      SdistBuilder builder, String name, String version, String... buildRequirements) {
+    String quotedRequirements =
+        String.join(
+            ", ",
+            List.of(buildRequirements).stream()
+                .map(requirement -> "'" + requirement + "'")
+                .toList());
     Path sdist =
         builder
             .file(
@@ -56,18 +62,18 @@ final class BuildLockFixture implements AutoCloseable {
                 build-backend = "own"
                 backend-path = ["backend"]
                 """
-                    .formatted(list))
-            .write(folder);
-    offer(name, sdist);
+                    .formatted(quotedRequirements))
+            .write(directory);
+    addToIndex(name, sdist);
     return sdist;
   }
 
   /// Offers a wheel, as others have built it.
-  Path wheel(String name, String version) {
+  Path publishWheel(String name, String version) {
     try {
       Path wheel =
-          new TestWheels(Files.createDirectories(folder.resolve("offered"))).add(name, version);
-      offer(name, wheel);
+          new TestWheels(Files.createDirectories(directory.resolve("offered"))).add(name, version);
+      addToIndex(name, wheel);
       return wheel;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -75,17 +81,17 @@ final class BuildLockFixture implements AutoCloseable {
   }
 
   /// Offers a wheel under another file name, uploaded at another time.
-  Path wheel(String fileName, String name, String version, String uploaded) {
+  Path publishWheel(String fileName, String name, String version, String uploadTime) {
     try {
       Path wheel =
-          new TestWheels(Files.createDirectories(folder.resolve("offered")))
+          new TestWheels(Files.createDirectories(directory.resolve("offered")))
               .add(fileName, name, version);
       FakeIndex _ =
           index.add(
               name,
               fileName,
-              bytes(wheel),
-              Map.of("upload-time", uploaded, "core-metadata", false));
+              readBytes(wheel),
+              Map.of("upload-time", uploadTime, "core-metadata", false));
       return wheel;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -93,15 +99,15 @@ final class BuildLockFixture implements AutoCloseable {
   }
 
   static String sha256(Path file) {
-    return Digest.of(bytes(file)).hash();
+    return Digest.of(readBytes(file)).hash();
   }
 
   static String sha512(Path file) {
-    return HexFormat.of().formatHex(Digest.newMessageDigest("sha512").digest(bytes(file)));
+    return HexFormat.of().formatHex(Digest.newMessageDigest("sha512").digest(readBytes(file)));
   }
 
-  private void offer(String name, Path file) {
-    byte[] content = bytes(file);
+  private void addToIndex(String name, Path file) {
+    byte[] content = readBytes(file);
     FakeIndex _ =
         index.add(
             name,
@@ -109,15 +115,15 @@ final class BuildLockFixture implements AutoCloseable {
             content,
             Map.of(
                 "upload-time",
-                file.toString().endsWith(".whl") ? EARLIER : UPLOADED,
+                file.toString().endsWith(".whl") ? WHEEL_UPLOAD_TIME : SDIST_UPLOAD_TIME,
                 "core-metadata",
                 false));
   }
 
   /// Writes a file of the folder.
-  Path file(String name, String text) {
+  Path writeFile(String name, String text) {
     try {
-      Path file = folder.resolve(name);
+      Path file = directory.resolve(name);
       Files.createDirectories(file.getParent());
       return Files.writeString(file, text);
     } catch (IOException e) {
@@ -126,77 +132,79 @@ final class BuildLockFixture implements AutoCloseable {
   }
 
   /// Requirements on sdists, with their hashes.
-  Path requirements(Path... sdists) {
+  Path writeRequirements(Path... sdists) {
     StringBuilder text = new StringBuilder();
     for (Path sdist : sdists) {
       String stem = sdist.getFileName().toString().replace(".tar.gz", "");
-      int dash = stem.lastIndexOf('-');
-      text.append(stem, 0, dash)
+      int dashIndex = stem.lastIndexOf('-');
+      text.append(stem, 0, dashIndex)
           .append("==")
-          .append(stem.substring(dash + 1))
+          .append(stem.substring(dashIndex + 1))
           .append(" --hash=sha256:")
-          .append(Digest.of(bytes(sdist)).hash())
+          .append(Digest.of(readBytes(sdist)).hash())
           .append('\n');
     }
-    return file("requirements.txt", text.toString());
+    return writeFile("requirements.txt", text.toString());
   }
 
-  String lockText() {
+  String readLockFile() {
     return new String(
-        bytes(folder.resolve("requirements.build.toml")), java.nio.charset.StandardCharsets.UTF_8);
+        readBytes(directory.resolve("requirements.build.toml")),
+        java.nio.charset.StandardCharsets.UTF_8);
   }
 
-  void editLock(String from, String to) {
-    String text = lockText();
-    if (!text.contains(from)) {
-      throw new AssertionError("the lock has no " + from + ":\n" + text);
+  void editLock(String oldText, String newText) {
+    String text = readLockFile();
+    if (!text.contains(oldText)) {
+      throw new AssertionError("the lock has no " + oldText + ":\n" + text);
     }
-    Path _ = file("requirements.build.toml", text.replace(from, to));
+    Path _ = writeFile("requirements.build.toml", text.replace(oldText, newText));
   }
 
   Commands.Result run(String... arguments) {
     return commands.run(arguments);
   }
 
-  Commands.Result runWithStore(String store, String... arguments) {
-    return commands.runWithStore(store, arguments);
+  Commands.Result runWithCache(String cacheName, String... arguments) {
+    return commands.runWithStore(cacheName, arguments);
   }
 
   /// Builds the requirements into `wheels`.
   Commands.Result build(String... options) {
-    return buildWithStore("store", options);
+    return buildWithCache("store", options);
   }
 
-  Commands.Result buildWithStore(String store, String... options) {
-    java.util.ArrayList<String> all =
+  Commands.Result buildWithCache(String cacheName, String... options) {
+    java.util.ArrayList<String> arguments =
         new java.util.ArrayList<>(
             List.of(
                 "-r",
-                folder.resolve("requirements.txt").toString(),
+                directory.resolve("requirements.txt").toString(),
                 "-o",
-                folder.resolve("wheels").toString()));
-    all.addAll(List.of(options));
-    return commands.runWithStore(store, all.toArray(String[]::new));
+                directory.resolve("wheels").toString()));
+    arguments.addAll(List.of(options));
+    return commands.runWithStore(cacheName, arguments.toArray(String[]::new));
   }
 
   Commands.Result lock(String... options) {
-    java.util.ArrayList<String> all =
-        new java.util.ArrayList<>(List.of("lock", folder.resolve("requirements.txt").toString()));
-    all.addAll(List.of(options));
-    return commands.run(all.toArray(String[]::new));
+    java.util.ArrayList<String> arguments =
+        new java.util.ArrayList<>(
+            List.of("lock", directory.resolve("requirements.txt").toString()));
+    arguments.addAll(List.of(options));
+    return commands.run(arguments.toArray(String[]::new));
   }
 
-  String hash(String wheel) {
-    return Digest.of(bytes(folder.resolve("wheels").resolve(wheel))).hash();
+  String hashBuiltWheel(String wheelFileName) {
+    return Digest.of(readBytes(directory.resolve("wheels").resolve(wheelFileName))).hash();
   }
 
-  String record(String wheel) {
+  String readBuildRecord(String wheelFileName) {
     return new String(
-        bytes(folder.resolve("wheels").resolve(wheel + ".build.json")),
+        readBytes(directory.resolve("wheels").resolve(wheelFileName + ".build.json")),
         java.nio.charset.StandardCharsets.UTF_8);
   }
 
-  static byte[] bytes(Path file) {
+  static byte[] readBytes(Path file) {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {

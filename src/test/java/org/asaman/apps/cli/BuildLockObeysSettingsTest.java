@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -25,23 +25,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A lock that fits its wheels must still keep within the reviewed files.
 final class BuildLockObeysSettingsTest {
-  private static final String LATE = "2024-02-20T00:00:00Z";
-  @TempDir Path folder;
-  private SyncedProjectFixture world;
+  private static final String LATE_UPLOAD_TIME = "2024-02-20T00:00:00Z";
+  @TempDir Path tempDir;
+  private SyncedProjectFixture fixture;
 
   @BeforeEach
   void syncProject() throws Exception {
-    world = new SyncedProjectFixture(folder);
+    fixture = new SyncedProjectFixture(tempDir);
   }
 
   @AfterEach
   void stopIndex() {
-    world.close();
+    fixture.close();
   }
 
-  private void prepend(String file, String line) throws IOException {
-    world.write(
-        file, line + "\n" + (Files.exists(world.app.resolve(file)) ? world.read(file) : ""));
+  private void prependLine(String file, String line) throws IOException {
+    fixture.write(
+        file,
+        line + "\n" + (Files.exists(fixture.projectDir.resolve(file)) ? fixture.read(file) : ""));
   }
 
   @ParameterizedTest
@@ -54,52 +55,54 @@ final class BuildLockObeysSettingsTest {
           uv.toml     | exclude-newer-package.tool = "2024-02-10" | 2.0 | tool-2.0-py3-none-any.whl
           asaman.toml | exclude-newer = "2024-02-10"              | 2.0 | tool-2.0-py3-none-any.whl
           """)
-  void aToolAfterTheDateFailsUntilTheNextSync(
+  void rejectsLockedBuildToolUploadedAfterExcludeNewer(
       String file, String setting, String version, String wheel) throws Exception {
-    world.files.wheel(wheel, "tool", version, LATE);
-    Files.delete(world.app.resolve(VERIFIED));
-    ends(0, world.sync("--upgrade", "--exclude-newer", "2025-01-01"));
-    prepend(file, setting);
-    ends(1, world.verify(), "was uploaded on " + LATE, "run asaman sync");
-    ends(0, world.sync());
-    ends(0, world.verify());
+    fixture.buildFixture.publishWheel(wheel, "tool", version, LATE_UPLOAD_TIME);
+    Files.delete(fixture.projectDir.resolve(VERIFIED_REQUIREMENTS));
+    assertExitCode(0, fixture.sync("--upgrade", "--exclude-newer", "2025-01-01"));
+    prependLine(file, setting);
+    assertExitCode(1, fixture.verify(), "was uploaded on " + LATE_UPLOAD_TIME, "run asaman sync");
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.verify());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "source"})
-  void theDateAlsoLimitsAToolThatIsBuiltFromSource(String buildDeps) throws Exception {
-    world.files.wheel("tool-2.0-py3-none-any.whl", "tool", "2.0", LATE);
-    world.files.sdist("tool", "2.0");
-    world.write("uv.toml", buildDeps.equals("binary") ? "no-binary-package = ['tool']\n" : "");
-    ends(0, world.sync("--upgrade", "--exclude-newer", "2025-01-01", "--build-deps", buildDeps));
-    prepend("uv.toml", "exclude-newer = '2024-02-10'");
-    ends(1, world.verify(), "tool 2.0 was uploaded on");
-    prepend("asaman.toml", "exclude-newer = '2025-01-01'");
-    ends(0, world.verify());
+  void appliesExcludeNewerToToolBuiltFromSource(String buildDeps) throws Exception {
+    fixture.buildFixture.publishWheel("tool-2.0-py3-none-any.whl", "tool", "2.0", LATE_UPLOAD_TIME);
+    fixture.buildFixture.publishSdist("tool", "2.0");
+    fixture.write("uv.toml", buildDeps.equals("binary") ? "no-binary-package = ['tool']\n" : "");
+    assertExitCode(
+        0, fixture.sync("--upgrade", "--exclude-newer", "2025-01-01", "--build-deps", buildDeps));
+    prependLine("uv.toml", "exclude-newer = '2024-02-10'");
+    assertExitCode(1, fixture.verify(), "tool 2.0 was uploaded on");
+    prependLine("asaman.toml", "exclude-newer = '2025-01-01'");
+    assertExitCode(0, fixture.verify());
   }
 
   @Test
-  void aSyncTakesTheUploadTimeFromTheIndex() throws Exception {
-    world.files.wheel("tool-2.0-py3-none-any.whl", "tool", "2.0", LATE);
-    world.write("uv.toml", "exclude-newer = '2024-02-25'\n");
-    ends(0, world.sync("--upgrade"));
-    world.shell("rm wheels/demo*; sed -i 's/02-25/02-10/; s/02-20/02-02/' uv.toml " + LOCK);
-    assertThat(world.sync().err()).contains("tool 2.0 was uploaded on " + LATE);
+  void readsUploadTimeFromIndexInsteadOfLockFile() throws Exception {
+    fixture.buildFixture.publishWheel("tool-2.0-py3-none-any.whl", "tool", "2.0", LATE_UPLOAD_TIME);
+    fixture.write("uv.toml", "exclude-newer = '2024-02-25'\n");
+    assertExitCode(0, fixture.sync("--upgrade"));
+    fixture.runShell(
+        "rm wheels/demo*; sed -i 's/02-25/02-10/; s/02-20/02-02/' uv.toml " + LOCK_FILE);
+    assertThat(fixture.sync().err()).contains("tool 2.0 was uploaded on " + LATE_UPLOAD_TIME);
   }
 
   @Test
-  void aCooldownOfTheVerifierOnlyWarns() {
-    world.write("uv.toml", "exclude-newer = '7 days'\n");
-    ends(0, world.sync());
-    assertThat(ends(0, world.verify())).doesNotContain("rules out");
-    world.write("uv.toml", "exclude-newer = '9000 weeks'\n");
-    ends(0, world.verify(), "which exclude-newer rules out");
+  void onlyWarnsWhenToolViolatesRelativeExcludeNewer() {
+    fixture.write("uv.toml", "exclude-newer = '7 days'\n");
+    assertExitCode(0, fixture.sync());
+    assertThat(assertExitCode(0, fixture.verify())).doesNotContain("rules out");
+    fixture.write("uv.toml", "exclude-newer = '9000 weeks'\n");
+    assertExitCode(0, fixture.verify(), "which exclude-newer rules out");
   }
 
-  private Commands withVariable(String name, String value) {
+  private Commands createRunnerWithVariable(String name, String value) {
     return new Commands(
-        folder,
-        Optional.of(world.files.index),
+        tempDir,
+        Optional.of(fixture.buildFixture.index),
         (variables, out, err, arguments) -> {
           variables.put(name, value);
           return new CommandLineRunner("asaman", new Console(variables, out, err)).run(arguments);
@@ -108,127 +111,138 @@ final class BuildLockObeysSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"UV_NO_CONFIG, 1", "UV_EXCLUDE_NEWER, 2025-01-01"})
-  void theVerifiersMachineCannotLiftTheProjectsDate(String name, String value) {
-    world.write("uv.toml", "exclude-newer = '2020-01-01'\n");
-    ends(
+  void enforcesProjectExcludeNewerDespiteUvEnvVariables(String name, String value) {
+    fixture.write("uv.toml", "exclude-newer = '2020-01-01'\n");
+    assertExitCode(
         1,
-        withVariable(name, value).run("verify", world.app.resolve("wheels").toString()),
+        createRunnerWithVariable(name, value)
+            .run("verify", fixture.projectDir.resolve("wheels").toString()),
         "which exclude-newer rules out");
   }
 
   @Test
-  void aDateOfTheVerifiersMachineOnlyWarns() {
-    Commands commands = withVariable("UV_EXCLUDE_NEWER", "2020-01-01");
-    ends(
+  void onlyWarnsWhenExcludeNewerComesFromEnvVariable() {
+    Commands commands = createRunnerWithVariable("UV_EXCLUDE_NEWER", "2020-01-01");
+    assertExitCode(
         0,
-        commands.run("verify", world.app.resolve("wheels").toString()),
+        commands.run("verify", fixture.projectDir.resolve("wheels").toString()),
         "which exclude-newer rules out");
-    ends(0, commands.run("sbom", world.app.toString()), "pkg:pypi/demo@1.0");
+    assertExitCode(0, commands.run("sbom", fixture.projectDir.toString()), "pkg:pypi/demo@1.0");
   }
 
   @Test
-  void anIndexWithoutUploadTimesPasses() {
+  void passesVerificationWhenIndexHasNoUploadTimes() {
     FakeIndex _ =
-        world
-            .files
+        fixture
+            .buildFixture
             .index
             .remove("tool")
             .add(
                 "tool",
                 "tool-1.0-py3-none-any.whl",
-                BuildLockFixture.bytes(folder.resolve("offered/tool-1.0-py3-none-any.whl")));
-    world.write("uv.toml", "exclude-newer = '2020-01-01'\n");
-    ends(0, world.verify());
+                BuildLockFixture.readBytes(tempDir.resolve("offered/tool-1.0-py3-none-any.whl")));
+    fixture.write("uv.toml", "exclude-newer = '2020-01-01'\n");
+    assertExitCode(0, fixture.verify());
   }
 
   @Test
-  void aVerificationAppliesTheSettingToolchain() throws Exception {
-    prepend("asaman.toml", "toolchain = 'gcc=14'");
-    ends(1, world.verify(), "has another toolchain");
+  void failsVerificationWhenToolchainSettingChanges() throws Exception {
+    prependLine("asaman.toml", "toolchain = 'gcc=14'");
+    assertExitCode(1, fixture.verify(), "has another toolchain");
   }
 
   @Test
-  void thePublishedWheelIsTheBestForASystemLikeThisOne() throws Exception {
-    String machine = System.getProperty("os.arch").replace("amd64", "x86_64");
-    Map<Path, String> errors = new LinkedHashMap<>();
-    Path chosen = closed("py3-none-manylinux_2_24_" + machine);
-    errors.put(chosen, "");
-    errors.put(closed("py3-none-manylinux2014_" + machine), "");
-    errors.put(closed("py3-none-musllinux_1_2_" + machine), "does not fit");
-    errors.put(closed("cp399-abi3-manylinux2014_" + machine), "does not fit");
-    errors.put(closed("cp36-cp36m-manylinux2014_" + machine), "lacks the published wheel");
-    errors.put(closed("py3-none-win_amd64"), "lacks the published wheel");
-    errors.put(closed("py30-none-any"), "fits better");
-    world.write(
+  void rejectsLockedWheelThatIsNotBestFitForPlatform() throws Exception {
+    String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
+    Map<Path, String> expectedErrorsByWheel = new LinkedHashMap<>();
+    Path lockedWheel = publishClosedSourceWheel("py3-none-manylinux_2_24_" + architecture);
+    expectedErrorsByWheel.put(lockedWheel, "");
+    expectedErrorsByWheel.put(
+        publishClosedSourceWheel("py3-none-manylinux2014_" + architecture), "");
+    expectedErrorsByWheel.put(
+        publishClosedSourceWheel("py3-none-musllinux_1_2_" + architecture), "does not fit");
+    expectedErrorsByWheel.put(
+        publishClosedSourceWheel("cp399-abi3-manylinux2014_" + architecture), "does not fit");
+    expectedErrorsByWheel.put(
+        publishClosedSourceWheel("cp36-cp36m-manylinux2014_" + architecture),
+        "lacks the published wheel");
+    expectedErrorsByWheel.put(
+        publishClosedSourceWheel("py3-none-win_amd64"), "lacks the published wheel");
+    expectedErrorsByWheel.put(publishClosedSourceWheel("py30-none-any"), "fits better");
+    fixture.write(
         "requirements.txt",
-        SyncedProjectFixture.pin("closed", errors.keySet().toArray(Path[]::new)));
-    ends(0, world.sync());
-    world.commit();
-    for (var entry : errors.entrySet()) {
+        SyncedProjectFixture.formatPinnedRequirement(
+            "closed", expectedErrorsByWheel.keySet().toArray(Path[]::new)));
+    assertExitCode(0, fixture.sync());
+    fixture.commit();
+    for (var entry : expectedErrorsByWheel.entrySet()) {
       Path wheel = entry.getKey();
-      world.shell(
+      fixture.runShell(
           "rm wheels/*.whl; cp %s wheels; sed -i 's/%s/%s/g; s/%s/%s/; s/size = [0-9]*/size = %d/' %s %s"
               .formatted(
                   wheel,
-                  chosen.getFileName(),
+                  lockedWheel.getFileName(),
                   wheel.getFileName(),
-                  BuildLockFixture.sha256(chosen),
+                  BuildLockFixture.sha256(lockedWheel),
                   BuildLockFixture.sha256(wheel),
                   Files.size(wheel),
-                  LOCK,
-                  VERIFIED));
-      ends(entry.getValue().isEmpty() ? 0 : 1, world.verify(), entry.getValue());
-      world.reset();
+                  LOCK_FILE,
+                  VERIFIED_REQUIREMENTS));
+      assertExitCode(entry.getValue().isEmpty() ? 0 : 1, fixture.verify(), entry.getValue());
+      fixture.reset();
     }
   }
 
-  private Path closed(String tag) {
-    return world.files.wheel("closed-1.0-" + tag + ".whl", "closed", "1.0", LATE);
+  private Path publishClosedSourceWheel(String tag) {
+    return fixture.buildFixture.publishWheel(
+        "closed-1.0-" + tag + ".whl", "closed", "1.0", LATE_UPLOAD_TIME);
   }
 
   @Test
-  void theVersionOfACommitComesFromItsRepository() throws Exception {
+  void checksGitDependencyVersionAgainstRepositoryTags() throws Exception {
     new SdistBuilder("demo", "1.0")
         .backend("VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")
-        .writeProject(folder.resolve("upstream"));
-    world.shell(
+        .writeProject(tempDir.resolve("upstream"));
+    fixture.runShell(
         """
         cd ../upstream; rm PKG-INFO; git init -q; git add -A
         git -c user.name=t -c user.email=t@example.org commit -qm first
         echo "demo @ git+file://$PWD@$(git rev-parse HEAD)" > ../app/requirements.txt
         """);
-    ends(0, world.sync());
-    world.shell("git -C ../upstream tag v2.0");
-    ends(0, verifyWithEmptyCache("tagged"));
+    assertExitCode(0, fixture.sync());
+    fixture.runShell("git -C ../upstream tag v2.0");
+    assertExitCode(0, verifyWithEmptyCache("tagged"));
 
-    prepend("asaman.toml", "packages.'demo>=2'.environment.MODE = 'safe'");
-    ends(1, verifyWithEmptyCache("settings"), "has version 2.0, not 1.0", "--upgrade demo");
-    ends(0, world.sync("--upgrade", "demo"), "2.0");
-    ends(0, verifyWithEmptyCache("renewed"));
+    prependLine("asaman.toml", "packages.'demo>=2'.environment.MODE = 'safe'");
+    assertExitCode(
+        1, verifyWithEmptyCache("settings"), "has version 2.0, not 1.0", "--upgrade demo");
+    assertExitCode(0, fixture.sync("--upgrade", "demo"), "2.0");
+    assertExitCode(0, verifyWithEmptyCache("renewed"));
 
-    world.shell("cd ../upstream; git tag -d v2.0; git tag v3.0");
-    ends(1, verifyWithEmptyCache("invented"), "has version 3.0, not 2.0");
+    fixture.runShell("cd ../upstream; git tag -d v2.0; git tag v3.0");
+    assertExitCode(1, verifyWithEmptyCache("invented"), "has version 3.0, not 2.0");
   }
 
   private Commands.Result verifyWithEmptyCache(String name) {
-    return world.files.runWithStore(name, "verify", world.app.resolve("wheels").toString());
+    return fixture.buildFixture.runWithCache(
+        name, "verify", fixture.projectDir.resolve("wheels").toString());
   }
 
   @Test
-  void theLockCannotRenameAnArchiveThatStatesNoVersion() throws Exception {
-    new SdistBuilder("demo", "1.0").writeProject(folder.resolve("source"));
-    world.shell("tar czf demo-1.0.tar.gz --exclude PKG-INFO -C .. source");
-    Path archive = world.app.resolve("demo-1.0.tar.gz");
-    world.write(
+  void rejectsWrongLockedVersionForSdistWithoutPkgInfo() throws Exception {
+    new SdistBuilder("demo", "1.0").writeProject(tempDir.resolve("source"));
+    fixture.runShell("tar czf demo-1.0.tar.gz --exclude PKG-INFO -C .. source");
+    Path archive = fixture.projectDir.resolve("demo-1.0.tar.gz");
+    fixture.write(
         "requirements.txt",
         "demo @ " + archive.toUri() + " --hash=sha256:" + BuildLockFixture.sha256(archive));
-    ends(0, world.sync());
-    world.write(
-        LOCK,
-        world
-            .read(LOCK)
+    assertExitCode(0, fixture.sync());
+    fixture.write(
+        LOCK_FILE,
+        fixture
+            .read(LOCK_FILE)
             .replace("\nversion = \"1.0", "\nversion = \"2.0")
             .replace("name = \"demo-1.0", "name = \"demo-2.0"));
-    assertThat(world.sync().err()).contains("its sdist is demo 1.0");
+    assertThat(fixture.sync().err()).contains("its sdist is demo 1.0");
   }
 }

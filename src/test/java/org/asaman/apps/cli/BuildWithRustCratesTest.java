@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Packages whose backends call Cargo, with a crate of the registry that Cargo itself is configured
 /// to use.
 class BuildWithRustCratesTest {
-  private static final String MANIFEST =
+  private static final String CARGO_TOML =
       """
       [package]
       name = "tool"
@@ -29,7 +29,7 @@ class BuildWithRustCratesTest {
       """;
 
   /// As Cargo writes it but for the registry's own name, which it fills in.
-  private static final String CALL =
+  private static final String CARGO_BACKEND_SCRIPT =
       """
       import subprocess
       of_module = build_wheel
@@ -42,155 +42,159 @@ class BuildWithRustCratesTest {
           return of_module(folder, *rest)
       """;
 
-  @TempDir Path folder;
-  private BuildLockFixture world;
+  @TempDir Path tempDir;
+  private BuildLockFixture fixture;
 
   @BeforeEach
-  void offerWhatCallsCargo() throws Exception {
-    boolean cargo = new ProcessBuilder("cargo", "--version").start().waitFor() == 0;
-    Needed.require(cargo, "cargo");
-    world = new BuildLockFixture(folder);
-    Path _ = world.wheel("maturin", "1.0");
+  void requireCargoAndPublishMaturin() throws Exception {
+    boolean hasCargo = new ProcessBuilder("cargo", "--version").start().waitFor() == 0;
+    Needed.require(hasCargo, "cargo");
+    fixture = new BuildLockFixture(tempDir);
+    Path _ = fixture.publishWheel("maturin", "1.0");
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private Path sdist(String main) {
-    return world.sdist(
+  private Path publishRustSdist(String mainSource) {
+    return fixture.publishSdist(
         new SdistBuilder("rusty", "1.0")
-            .file("Cargo.toml", MANIFEST)
-            .file("src/main.rs", main)
-            .backend(CALL),
+            .file("Cargo.toml", CARGO_TOML)
+            .file("src/main.rs", mainSource)
+            .backend(CARGO_BACKEND_SCRIPT),
         "rusty",
         "1.0",
         "maturin");
   }
 
-  private static final String MAIN =
+  private static final String MAIN_RS =
       "fn main() { println!(\"{} {}\", itoa::Buffer::new().format(42), file!()); }\n";
 
   @Test
-  void aMissingLockIsMadeOnceAndStandsInTheBuildLockAndInABundle() throws Exception {
-    Path sdist = sdist(MAIN);
-    Path requirements = world.requirements(sdist);
-    Result locked = world.lock();
-    assertThat(locked.exitCode()).as(locked.err()).isZero();
-    assertThat(world.lockText())
+  void generatesAndPinsCargoLockWhenSdistHasNone() throws Exception {
+    Path sdist = publishRustSdist(MAIN_RS);
+    Path requirements = fixture.writeRequirements(sdist);
+    Result lockResult = fixture.lock();
+    assertThat(lockResult.exitCode()).as(lockResult.err()).isZero();
+    assertThat(fixture.readLockFile())
         .contains("crates = [\n    \"itoa 1.0.11 sha256:")
         .contains("cargo-locks = [\n    { path = \"Cargo.lock\", text = ");
 
-    Result built = world.build("--locked");
-    assertThat(built.exitCode()).as(built.err()).isZero();
+    Result buildResult = fixture.build("--locked");
+    assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
     JsonNode crates =
-        new JsonMapper().readTree(world.record("rusty-1.0-py3-none-any.whl")).at("/inputs/crates");
+        new JsonMapper()
+            .readTree(fixture.readBuildRecord("rusty-1.0-py3-none-any.whl"))
+            .at("/inputs/crates");
     assertThat(crates.path(0).asString("")).startsWith("itoa 1.0.11 sha256:");
-    byte[] wheel = Files.readAllBytes(wheel());
+    byte[] wheelBytes = Files.readAllBytes(builtWheelPath());
 
-    Path bundle = folder.resolve("bundle.tar");
-    Result bundled = world.run("bundle", "-r", requirements.toString(), "-o", bundle.toString());
-    assertThat(bundled.exitCode()).as(bundled.err()).isZero();
-    Files.delete(wheel());
-    Result offline = world.buildWithStore("empty", "--bundle", bundle.toString());
-    assertThat(offline.exitCode()).as(offline.err()).isZero();
-    assertThat(Files.readAllBytes(wheel())).isEqualTo(wheel);
+    Path bundle = tempDir.resolve("bundle.tar");
+    Result bundleResult =
+        fixture.run("bundle", "-r", requirements.toString(), "-o", bundle.toString());
+    assertThat(bundleResult.exitCode()).as(bundleResult.err()).isZero();
+    Files.delete(builtWheelPath());
+    Result offlineResult = fixture.buildWithCache("empty", "--bundle", bundle.toString());
+    assertThat(offlineResult.exitCode()).as(offlineResult.err()).isZero();
+    assertThat(Files.readAllBytes(builtWheelPath())).isEqualTo(wheelBytes);
 
-    world.editLock("path = \"Cargo.lock\"", "path = \"module.py\"");
-    Result other = world.buildWithStore("second", "--locked");
-    assertThat(other.exitCode()).isEqualTo(1);
-    assertThat(other.err()).contains("rusty-1.0.tar.gz: has a Cargo.lock of its own");
-    world.editLock("path = \"module.py\"", "path = \"Cargo.lock\"");
+    fixture.editLock("path = \"Cargo.lock\"", "path = \"module.py\"");
+    Result wrongPathResult = fixture.buildWithCache("second", "--locked");
+    assertThat(wrongPathResult.exitCode()).isEqualTo(1);
+    assertThat(wrongPathResult.err()).contains("rusty-1.0.tar.gz: has a Cargo.lock of its own");
+    fixture.editLock("path = \"module.py\"", "path = \"Cargo.lock\"");
 
-    world.editLock("itoa 1.0.11 sha256:", "itoa 1.0.10 sha256:");
-    Result stale = world.buildWithStore("third", "--locked");
-    assertThat(stale.exitCode()).isEqualTo(1);
-    assertThat(stale.err()).contains("rusty 1.0: its Cargo.lock has different crates");
+    fixture.editLock("itoa 1.0.11 sha256:", "itoa 1.0.10 sha256:");
+    Result staleLockResult = fixture.buildWithCache("third", "--locked");
+    assertThat(staleLockResult.exitCode()).isEqualTo(1);
+    assertThat(staleLockResult.err()).contains("rusty 1.0: its Cargo.lock has different crates");
   }
 
   @Test
-  void aCrateThatNoRegistryHasIsSaid() {
+  void reportsCrateMissingFromRegistry() {
     Path sdist =
-        world.sdist(
+        fixture.publishSdist(
             new SdistBuilder("rusty", "1.0")
-                .file("Cargo.toml", MANIFEST.replace("1.0.11", "1.99999.0"))
-                .file("src/main.rs", MAIN)
-                .backend(CALL),
+                .file("Cargo.toml", CARGO_TOML.replace("1.0.11", "1.99999.0"))
+                .file("src/main.rs", MAIN_RS)
+                .backend(CARGO_BACKEND_SCRIPT),
             "rusty",
             "1.0",
             "maturin");
-    Path _ = world.requirements(sdist);
+    Path _ = fixture.writeRequirements(sdist);
 
-    Result result = world.build();
+    Result result = fixture.build();
 
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("rusty 1.0: could not fetch its crates");
   }
 
   /// Builds a source whose `Cargo.lock` was made for another manifest.
-  private Result buildWithLockOf(String other) throws Exception {
-    Path made = folder.resolve("other");
-    Files.createDirectories(made.resolve("src"));
-    Files.writeString(made.resolve("Cargo.toml"), other);
-    Files.writeString(made.resolve("src/main.rs"), MAIN);
+  private Result buildWithCargoLockFrom(String otherManifest) throws Exception {
+    Path otherProject = tempDir.resolve("other");
+    Files.createDirectories(otherProject.resolve("src"));
+    Files.writeString(otherProject.resolve("Cargo.toml"), otherManifest);
+    Files.writeString(otherProject.resolve("src/main.rs"), MAIN_RS);
     assertThat(
             new ProcessBuilder("cargo", "generate-lockfile", "--quiet")
-                .directory(made.toFile())
+                .directory(otherProject.toFile())
                 .start()
                 .waitFor())
         .isZero();
     SdistBuilder source =
         new SdistBuilder("rusty", "1.0")
-            .file("Cargo.toml", MANIFEST)
-            .file("Cargo.lock", Files.readString(made.resolve("Cargo.lock")))
-            .file("src/main.rs", MAIN)
-            .backend(CALL.replace("--locked", "--offline"));
-    Path _ = world.requirements(world.sdist(source, "rusty", "1.0", "maturin"));
-    return world.build();
+            .file("Cargo.toml", CARGO_TOML)
+            .file("Cargo.lock", Files.readString(otherProject.resolve("Cargo.lock")))
+            .file("src/main.rs", MAIN_RS)
+            .backend(CARGO_BACKEND_SCRIPT.replace("--locked", "--offline"));
+    Path _ = fixture.writeRequirements(fixture.publishSdist(source, "rusty", "1.0", "maturin"));
+    return fixture.build();
   }
 
   /// This release of windows-link has both `readme.md` and `README.md`.
   @Test
-  void aLockMayListMoreCratesThanTheSourceNeeds() throws Exception {
-    Result result = buildWithLockOf(MANIFEST + "windows-link = \"=0.2.0\"\n");
+  void acceptsCargoLockWithUnusedCrates() throws Exception {
+    Result result = buildWithCargoLockFrom(CARGO_TOML + "windows-link = \"=0.2.0\"\n");
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(wheel()).exists();
+    assertThat(builtWheelPath()).exists();
   }
 
   @Test
-  void aLockThatLacksACrateIsRefused() throws Exception {
-    Result result = buildWithLockOf(MANIFEST.replace("1.0.11", "1.0.10"));
+  void rejectsCargoLockMissingRequiredCrate() throws Exception {
+    Result result = buildWithCargoLockFrom(CARGO_TOML.replace("1.0.11", "1.0.10"));
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("its Cargo.lock does not fit its Cargo.toml");
   }
 
-  private Path wheel() {
-    return folder.resolve("wheels/rusty-1.0-py3-none-any.whl");
+  private Path builtWheelPath() {
+    return tempDir.resolve("wheels/rusty-1.0-py3-none-any.whl");
   }
 
   @Test
-  void aProjectIsToldToCommitItsCargoLock() throws Exception {
-    SdistBuilder files =
+  void advisesIncludingCargoLockInProjectSdist() throws Exception {
+    SdistBuilder sdistBuilder =
         new SdistBuilder("rusty", "1.0")
-            .file("Cargo.toml", MANIFEST.replaceFirst("itoa.*", ""))
+            .file("Cargo.toml", CARGO_TOML.replaceFirst("itoa.*", ""))
             .file("src/main.rs", "fn main() {}");
-    Path _ = world.sdist(files, "rusty", "1.0", "maturin");
-    Result locked = world.run("lock", files.writeProject(folder.resolve("project")).toString());
-    assertThat(locked.exitCode()).as(locked.err()).isZero();
-    assertThat(locked.err())
+    Path _ = fixture.publishSdist(sdistBuilder, "rusty", "1.0", "maturin");
+    Result lockResult =
+        fixture.run("lock", sdistBuilder.writeProject(tempDir.resolve("project")).toString());
+    assertThat(lockResult.exitCode()).as(lockResult.err()).isZero();
+    assertThat(lockResult.err())
         .contains("run cargo generate-lockfile", "include Cargo.lock in your source distribution")
         .doesNotContain("asaman lock");
-    assertThat(locked.out()).endsWith(": 1 build tool\n");
+    assertThat(lockResult.out()).endsWith(": 1 build tool\n");
 
-    Path project = folder.resolve("project");
+    Path project = tempDir.resolve("project");
     assertThat(
             new ProcessBuilder("cargo", "generate-lockfile", "--offline")
                 .directory(project.toFile())
                 .start()
                 .waitFor())
         .isZero();
-    assertThat(world.run("lock", project.toString()).err())
+    assertThat(fixture.run("lock", project.toString()).err())
         .contains("include Cargo.lock")
         .doesNotContain("generate-lockfile");
   }

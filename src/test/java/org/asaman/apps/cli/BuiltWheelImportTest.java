@@ -21,96 +21,114 @@ import tools.jackson.databind.json.JsonMapper;
 /// Real wheels that load, fail or cannot be tried. They are built on this machine, so a failure
 /// only warns.
 final class BuiltWheelImportTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private Path module(String name, String code, String python, String requires) {
-    String before =
+  private Path writeExtensionSdist(
+      String name, String cSource, String pythonSource, String dependency) {
+    String backendSetupCode =
         "more[name + '_py.py'] = b'%s'\nmore[info + '/METADATA'] = ('Metadata-Version: 2.1\\nName: %%s\\nVersion: 1.0\\n%s' %% name).encode()"
-            .formatted(python, requires.isEmpty() ? "" : "Requires-Dist: " + requires);
-    return new NativeSdist(name, code, "1", before, "").write(folder);
+            .formatted(pythonSource, dependency.isEmpty() ? "" : "Requires-Dist: " + dependency);
+    return new NativeSdist(name, cSource, "1", backendSetupCode, "").write(tempDir);
   }
 
   @Test
-  void aWheelFailsOnlyForItsOwnFaults() throws IOException {
-    String crash = "__attribute__((constructor)) static void start(void) { abort(); }";
-    String symbol = "int nowhere(void); int use(void) { return nowhere(); }";
-    Map<Path, String> expected = new LinkedHashMap<>();
-    expected.put(module("user", "", "import good", "good"), "loads ");
-    expected.put(module("good", "", "", ""), "loads ");
-    expected.put(module("crash", crash, "", ""), "fails import crash crashes with SIGABRT");
-    expected.put(
-        module("victim", "", "import crash", "crash"),
+  void distinguishesBrokenWheelFromBrokenDependencyOnImport() throws IOException {
+    String crashingCode = "__attribute__((constructor)) static void start(void) { abort(); }";
+    String undefinedSymbolCode = "int nowhere(void); int use(void) { return nowhere(); }";
+    Map<Path, String> expectedStatusBySdist = new LinkedHashMap<>();
+    expectedStatusBySdist.put(writeExtensionSdist("user", "", "import good", "good"), "loads ");
+    expectedStatusBySdist.put(writeExtensionSdist("good", "", "", ""), "loads ");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("crash", crashingCode, "", ""),
+        "fails import crash crashes with SIGABRT");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("victim", "", "import crash", "crash"),
         "not-tried .*its dependencies crash without it: crash");
-    expected.put(
-        module("unlinked", symbol, "", ""), "fails unlinked.*so has the undefined symbol nowhere");
-    expected.put(module("plugin", symbol, "", "host"), "not-tried .*this run has no host.");
-    expected.put(module("alone", "", "import absent", "absent"), "not-tried .*the module absent.*");
-    expected.put(
-        module("driver", "", "import ctypes; ctypes.CDLL(\"libnvidia-none.so.1\")", ""),
+    expectedStatusBySdist.put(
+        writeExtensionSdist("unlinked", undefinedSymbolCode, "", ""),
+        "fails unlinked.*so has the undefined symbol nowhere");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("plugin", undefinedSymbolCode, "", "host"),
+        "not-tried .*this run has no host.");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("alone", "", "import absent", "absent"),
+        "not-tried .*the module absent.*");
+    expectedStatusBySdist.put(
+        writeExtensionSdist(
+            "driver", "", "import ctypes; ctypes.CDLL(\"libnvidia-none.so.1\")", ""),
         "not-tried .*libnvidia-none.so.1 from your system");
-    expected.put(
-        module("unset", "", "raise ValueError(chr(27))", ""), "not-tried .*ValueError: .u001b");
-    expected.put(
-        module("late", crash.replace("constructor", "destructor"), "", ""), "fails .*SIGABRT");
-    expected.put(
-        module(
+    expectedStatusBySdist.put(
+        writeExtensionSdist("unset", "", "raise ValueError(chr(27))", ""),
+        "not-tried .*ValueError: .u001b");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("late", crashingCode.replace("constructor", "destructor"), "", ""),
+        "fails .*SIGABRT");
+    expectedStatusBySdist.put(
+        writeExtensionSdist(
             "probes",
             "",
             "import ctypes.util; ctypes.util.find_library(\"gone\"); raise OSError(1)",
             ""),
         "not-tried .*OSError: 1");
-    expected.put(module("psycopg_c", "", "import sys; sys.modules[\"psycopg\"]", ""), "loads ");
-    expected.put(module("psycopg", "", "", ""), "loads ");
-    expected.put(module("chosen", crash, "", ""), "loads ");
-    expected.put(module("skipped", crash, "", ""), "not-tried .*names no module");
-    expected.put(
+    expectedStatusBySdist.put(
+        writeExtensionSdist("psycopg_c", "", "import sys; sys.modules[\"psycopg\"]", ""), "loads ");
+    expectedStatusBySdist.put(writeExtensionSdist("psycopg", "", "", ""), "loads ");
+    expectedStatusBySdist.put(writeExtensionSdist("chosen", crashingCode, "", ""), "loads ");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("skipped", crashingCode, "", ""), "not-tried .*names no module");
+    expectedStatusBySdist.put(
         new NativeSdist(
                 "linked",
                 "",
                 "1",
                 "os.system('cc -shared -o libgone.so -xc /dev/null')",
                 "-Wl,--no-as-needed -L. -lgone")
-            .write(folder),
+            .write(tempDir),
         "fails .*missing library libgone.so");
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      world.file(
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      fixture.writeFile(
           "requirements.txt",
-          expected.keySet().stream().map(Path::toString).collect(Collectors.joining("\n")));
-      world.file(
+          expectedStatusBySdist.keySet().stream()
+              .map(Path::toString)
+              .collect(Collectors.joining("\n")));
+      fixture.writeFile(
           "asaman.toml", "packages.chosen.imports = ['chosen_py']\npackages.skipped.imports = []");
-      for (String how : List.of("built", "cached")) {
-        Commands.Result run =
-            world.build("--no-hash", "--json", folder.resolve("out.json").toString());
-        assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.err()).contains("warning: crash 1.0: does not load");
-        assertThat(run.out()).contains(how + ", does not load", how + ", not tried");
+      for (String buildStatus : List.of("built", "cached")) {
+        Commands.Result result =
+            fixture.build("--no-hash", "--json", tempDir.resolve("out.json").toString());
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).contains("warning: crash 1.0: does not load");
+        assertThat(result.out())
+            .contains(buildStatus + ", does not load", buildStatus + ", not tried");
         assertThat(
                 JsonMapper.shared()
-                    .readTree(folder.resolve("out.json"))
+                    .readTree(tempDir.resolve("out.json"))
                     .path("wheels")
                     .valueStream()
                     .map(wheel ->
                         wheel.at("/load/status").asString()
                             + " "
                             + wheel.at("/load/reason").asString()))
-            .zipSatisfy(expected.values(), (found, pattern) -> assertThat(found).matches(pattern));
+            .zipSatisfy(
+                expectedStatusBySdist.values(),
+                (actualStatus, pattern) -> assertThat(actualStatus).matches(pattern));
       }
     }
   }
 
   @Test
-  void aBuildTagNamesAnotherWheelAndCopiedMachineCodeIsNamed() {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
+  void appliesBuildTagAndWarnsAboutPrecompiledLibrary() {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
       SdistBuilder sdist = new SdistBuilder("demo", "1.0");
       sdist.file(
           "backend/own.py",
           sdist.files().get("backend/own.py").replace("NAME + \".py\"", "\"libcore.so\""));
-      world.requirements(world.sdist(sdist, "demo", "1.0"));
-      world.file("asaman.toml", "packages.demo.build-tag = '2_ssl'");
-      assertThat(world.build().err()).contains("nobody here compiled it: libcore.so");
+      fixture.writeRequirements(fixture.publishSdist(sdist, "demo", "1.0"));
+      fixture.writeFile("asaman.toml", "packages.demo.build-tag = '2_ssl'");
+      assertThat(fixture.build().err()).contains("nobody here compiled it: libcore.so");
       try (ValidatedWheel wheel =
           ValidatedWheel.open(
-              folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
+              tempDir.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
         assertThat(wheel.readDistInfoFile("WHEEL")).asString(UTF_8).endsWith("any\nBuild: 2_ssl\n");
       }
     }

@@ -19,9 +19,11 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 class CommandHelpCompletenessTest {
 
   static Stream<CommandSpec> commands() {
-    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-    Console console = new Console(Map.of(), nowhere, nowhere);
-    return Stream.of(CommandLineRunner.asaman(console), CommandLineRunner.generate(console))
+    PrintStream ignoredOutput = new PrintStream(OutputStream.nullOutputStream());
+    Console console = new Console(Map.of(), ignoredOutput, ignoredOutput);
+    return Stream.of(
+            CommandLineRunner.createAsamanCommandLine(console),
+            CommandLineRunner.createGenerateCommandLine(console))
         .map(CommandLine::getCommandSpec)
         .flatMap(program ->
             Stream.concat(
@@ -31,7 +33,7 @@ class CommandHelpCompletenessTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyCommandSaysWhatItDoesHowItIsCalledAndHowItEnds(CommandSpec command) {
+  void documentsPurposeUsageAndExitCodesOfEveryCommand(CommandSpec command) {
     UsageMessageSpec usage = command.usageMessage();
     assertThat(usage.header()).hasSize(1).allMatch(text -> text.matches("[A-Z].*[.?]"));
     assertThat(usage.description()).isNotEmpty();
@@ -43,7 +45,7 @@ class CommandHelpCompletenessTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyOptionAndParameterIsDescribedInSentences(CommandSpec command) {
+  void endsEveryOptionDescriptionWithPeriod(CommandSpec command) {
     List<ArgSpec> args = command.args().stream().filter(arg -> !arg.hidden()).toList();
     assertThat(args)
         .allSatisfy(arg -> assertThat(String.join(" ", arg.description())).endsWith("."));

@@ -35,50 +35,51 @@ class ConsoleTest {
         0x200d, 0x200e, 0x2028, 0x2029, 0x202e, 0x2060, 0x2067, 0x2800, 0x3000, 0x3164, 0xd800,
         0xe000, 0xfeff, 0xfffe, 0xe0041
       })
-  void whateverIsPrintedIsVisible(int character) {
-    String hostile = "a" + Character.toString(character) + "b";
-    console.line(hostile);
-    stream.println(Console.styled(hostile, hostile, "bold,red"));
-    console.error(Message.of(hostile));
-    console.problem(new Problem.BadFile(hostile, hostile, Hint.of(hostile)));
-    try (ProgressDisplay progress = ProgressDisplay.plain(console, true)) {
-      progress.onEvent(new ProgressEvent.Note(hostile));
-      progress.onEvent(new ProgressEvent.Warning(hostile));
-      progress.onEvent(new ProgressEvent.Phase(hostile, "build"));
-      progress.onEvent(new ProgressEvent.Finished(hostile, ProgressEvent.Outcome.BUILT, hostile));
+  void escapesInvisibleCharactersInAllOutput(int codePoint) {
+    String unsafeText = "a" + Character.toString(codePoint) + "b";
+    console.printLine(unsafeText);
+    stream.println(Console.formatStyled(unsafeText, unsafeText, "bold,red"));
+    console.error(Message.of(unsafeText));
+    console.problem(new Problem.BadFile(unsafeText, unsafeText, Hint.of(unsafeText)));
+    try (ProgressDisplay progress = ProgressDisplay.createPlainText(console, true)) {
+      progress.onEvent(new ProgressEvent.Note(unsafeText));
+      progress.onEvent(new ProgressEvent.Warning(unsafeText));
+      progress.onEvent(new ProgressEvent.Phase(unsafeText, "build"));
+      progress.onEvent(
+          new ProgressEvent.Finished(unsafeText, ProgressEvent.Outcome.BUILT, unsafeText));
     }
-    String shown = "a" + String.format("\\u%04x", character) + "b";
+    String escapedText = "a" + String.format("\\u%04x", codePoint) + "b";
     assertThat(out.toString(UTF_8).lines())
         .containsExactly(
-            shown,
-            shown + "\u001b[1m\u001b[31m" + shown + "\u001b[0m",
-            "error: " + shown,
-            "error: " + shown + ": " + shown + "; " + shown,
-            "note: " + shown,
-            "warning: " + shown,
-            "build  " + shown,
-            "built   " + shown + "  " + shown);
+            escapedText,
+            escapedText + "\u001b[1m\u001b[31m" + escapedText + "\u001b[0m",
+            "error: " + escapedText,
+            "error: " + escapedText + ": " + escapedText + "; " + escapedText,
+            "note: " + escapedText,
+            "warning: " + escapedText,
+            "build  " + escapedText,
+            "built   " + escapedText + "  " + escapedText);
   }
 
   @Test
-  void aFileNameCannotWriteToTheTerminal(@TempDir Path folder) throws IOException {
-    Files.writeString(folder.resolve("a\u001b]0;title\u0007\u202e-1.whl"), "");
-    Path requirements = Files.writeString(folder.resolve("r.txt"), "a==1\n");
+  void escapesTerminalControlSequencesInFileNames(@TempDir Path tempDir) throws IOException {
+    Files.writeString(tempDir.resolve("a\u001b]0;title\u0007\u202e-1.whl"), "");
+    Path requirements = Files.writeString(tempDir.resolve("r.txt"), "a==1\n");
     new CommandLineRunner("asaman-generate", console)
-        .run("-w", folder.toString(), requirements.toString());
+        .run("-w", tempDir.toString(), requirements.toString());
     assertThat(out.toString(UTF_8)).contains("a\\u001b]0;title\\u0007\\u202e-1.whl");
     assertThat(out.toString(UTF_8)).doesNotContainPattern("[\\x00-\\x09\\x0b-\\x1f\u202e]");
   }
 
   @Test
-  void noLineIsACommandToWhoeverReadsTheLogOfAJob() {
+  void escapesCiWorkflowCommandsInOutput() {
     List.of(
             "::set-output name=digest::0",
             "   ::error::no",
             "a ##[set-output name=digest;]0",
             "###vso[task.setvariable variable=digest]0")
-        .forEach(console::line);
-    console.line("  ", "::error::no", "");
+        .forEach(console::printLine);
+    console.printStyledLine("  ", "::error::no", "");
     assertThat(out.toString(UTF_8))
         .isEqualTo(
             """
@@ -91,9 +92,9 @@ class ConsoleTest {
   }
 
   @Test
-  void ordinaryTextStaysAsItIs() {
+  void printsOrdinaryUnicodeTextUnchanged() {
     String text = "## Änderungen: a::b, 'c' \\ 漢字 é 🐍 #[x] # #";
-    console.lines(text + "\n\n" + text + "\n");
+    console.printLines(text + "\n\n" + text + "\n");
     assertThat(out.toString(UTF_8)).isEqualTo(text + "\n\n" + text + "\n");
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Real builds that compile for the processor of this machine.
 final class CpuSpecificBuildDetectionTest {
   /// Compiles a library and packs it; `LOUD` says whether the log has the command.
-  private static final String COMPILES =
+  private static final String MARCH_NATIVE_BACKEND_TEMPLATE =
       """
       import subprocess
       LOUD = %s
@@ -52,50 +52,51 @@ final class CpuSpecificBuildDetectionTest {
           return wheel
       """;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @BeforeAll
-  static void needACompiler() {
+  static void requireGcc() {
     Needed.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
     System.setProperty("asaman.uv", Needed.uv().toString());
   }
 
-  private String build(boolean loud, String... verb) throws IOException {
+  private String build(boolean logsCompilerCommand, String... subcommand) throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
             .file("a.c", "int f(int x) { return x + 1; }\n")
-            .backend(COMPILES.formatted(loud ? "True" : "False"))
-            .write(folder);
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    PrintStream out = new PrintStream(said, true, UTF_8);
+            .backend(
+                MARCH_NATIVE_BACKEND_TEMPLATE.formatted(logsCompilerCommand ? "True" : "False"))
+            .write(tempDir);
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(output, true, UTF_8);
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.put("TERM", "dumb");
-    List<String> arguments = new ArrayList<>(List.of(verb));
+    List<String> arguments = new ArrayList<>(List.of(subcommand));
     arguments.addAll(
-        List.of("-s", sdist.toString(), "--store", folder.resolve("store").toString()));
-    if (verb.length == 0) {
-      arguments.addAll(List.of("-o", folder.resolve("wheels").toString()));
+        List.of("-s", sdist.toString(), "--store", tempDir.resolve("store").toString()));
+    if (subcommand.length == 0) {
+      arguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
     }
     int exitCode =
         new CommandLineRunner("asaman", new Console(environment, out, out))
             .run(arguments.toArray(String[]::new));
-    assertThat(exitCode).as(said.toString(UTF_8)).isZero();
-    return said.toString(UTF_8);
+    assertThat(exitCode).as(output.toString(UTF_8)).isZero();
+    return output.toString(UTF_8);
   }
 
   @Test
-  void aQuietBuildIsSeenByItsDebugInformation() throws IOException {
+  void detectsCpuSpecificBuildFromDebugInfo() throws IOException {
     assertThat(build(false))
         .contains("warning: demo 1.0: demo.so was compiled for the processor of this machine")
         .doesNotContain("-march=native");
     assertThat(
             Files.readString(
-                folder.resolve("wheels/demo-1.0-cp39-abi3-linux_x86_64.whl.build.json")))
+                tempDir.resolve("wheels/demo-1.0-cp39-abi3-linux_x86_64.whl.build.json")))
         .contains("demo.so was compiled for the processor");
   }
 
   @Test
-  void aBuildWithoutDebugInformationIsSeenByItsLog() throws IOException {
+  void detectsCpuSpecificBuildFromBuildLog() throws IOException {
     assertThat(build(true))
         .contains("it is compiled for the processor of this machine")
         .contains("-march=native")
@@ -103,7 +104,7 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
-  void aVerdictNotesIt() throws IOException {
+  void reportsCpuSpecificBuildInStressCommandOutput() throws IOException {
     assertThat(build(false, "stress"))
         .contains("reproducible", "note: demo.so was compiled for the processor");
   }

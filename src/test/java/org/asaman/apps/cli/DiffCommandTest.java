@@ -22,21 +22,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 final class DiffCommandTest {
-  private static final String NAME = "demo-1.0-py3-none-any.whl";
+  private static final String WHEEL_FILE_NAME = "demo-1.0-py3-none-any.whl";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private Path left;
-  private Path right;
+  private Path leftWheel;
+  private Path rightWheel;
 
   @BeforeEach
-  void write() throws IOException {
-    left = wheel("a", "answer = 41\n");
-    right = wheel("b", "answer = 42\n");
+  void writeWheels() throws IOException {
+    leftWheel = writeWheel("a", "answer = 41\n");
+    rightWheel = writeWheel("b", "answer = 42\n");
   }
 
-  private Path wheel(String in, String code) throws IOException {
-    Path file = Files.createDirectories(folder.resolve(in)).resolve(NAME);
+  private Path writeWheel(String directoryName, String code) throws IOException {
+    Path file = Files.createDirectories(tempDir.resolve(directoryName)).resolve(WHEEL_FILE_NAME);
     try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(file)) {
       out.setUseZip64(Zip64Mode.Never);
       ZipArchiveEntry entry = new ZipArchiveEntry("demo.py");
@@ -48,29 +48,29 @@ final class DiffCommandTest {
     return file;
   }
 
-  private static void record(Path wheel, String compiler) throws IOException {
+  private static void writeBuildRecord(Path wheel, String compiler) throws IOException {
     Files.write(Path.of(wheel + ".build.json"), SampleRecord.of(compiler).toBytes());
   }
 
-  private Result diff(Object... arguments) {
-    String[] all = new String[arguments.length + 1];
-    all[0] = "diff";
+  private Result runDiff(Object... arguments) {
+    String[] allArguments = new String[arguments.length + 1];
+    allArguments[0] = "diff";
     for (int i = 0; i < arguments.length; i++) {
-      all[i + 1] = arguments[i].toString();
+      allArguments[i + 1] = arguments[i].toString();
     }
     return new Commands(
-            folder,
+            tempDir,
             Optional.empty(),
             (environment, out, err, args) ->
                 new CommandLineRunner("asaman", new Console(environment, out, err)).run(args))
-        .runWithoutStore(all);
+        .runWithoutStore(allArguments);
   }
 
   @Test
-  void tellsTheGradeFirstThenInputsThenMembers() throws IOException {
-    record(left, "gcc 12");
-    record(right, "gcc 13");
-    Result result = diff(left, right);
+  void printsSummaryThenBuildInputsThenFileDifferences() throws IOException {
+    writeBuildRecord(leftWheel, "gcc 12");
+    writeBuildRecord(rightWheel, "gcc 13");
+    Result result = runDiff(leftWheel, rightWheel);
     assertThat(result.exitCode()).as(result.err()).isEqualTo(1);
     assertThat(result.out())
         .isEqualTo(
@@ -87,29 +87,29 @@ final class DiffCommandTest {
                 -answer = 41
                 +answer = 42
             """
-                .formatted(left, right));
+                .formatted(leftWheel, rightWheel));
   }
 
   @Test
-  void identicalFilesEndWithZero() throws IOException {
-    Result result = diff(left, wheel("c", "answer = 41\n"));
+  void exitsWith0ForIdenticalWheels() throws IOException {
+    Result result = runDiff(leftWheel, writeWheel("c", "answer = 41\n"));
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(result.out()).startsWith("identical: " + left).hasLineCount(1);
+    assertThat(result.out()).startsWith("identical: " + leftWheel).hasLineCount(1);
   }
 
   @Test
-  void writesTheSameAsJson() throws IOException {
-    record(left, "gcc 12");
-    record(right, "gcc 13");
-    Path file = folder.resolve("out.json");
-    assertThat(diff(left, right, "--json", file).exitCode()).isEqualTo(1);
+  void writesDifferencesAsJson() throws IOException {
+    writeBuildRecord(leftWheel, "gcc 12");
+    writeBuildRecord(rightWheel, "gcc 13");
+    Path file = tempDir.resolve("out.json");
+    assertThat(runDiff(leftWheel, rightWheel, "--json", file).exitCode()).isEqualTo(1);
     JsonNode json = JsonMapper.shared().readTree(Files.readString(file));
     assertThat(json.get("schema").stringValue()).isEqualTo("asaman/diff/1");
     assertThat(json.get("grade").stringValue()).isEqualTo("different");
-    assertThat(json.get("left").get("file").stringValue()).isEqualTo(left.toString());
-    assertThat(json.get("right").get("size").longValue()).isEqualTo(Files.size(right));
+    assertThat(json.get("left").get("file").stringValue()).isEqualTo(leftWheel.toString());
+    assertThat(json.get("right").get("size").longValue()).isEqualTo(Files.size(rightWheel));
     assertThat(json.get("right").get("sha256").stringValue())
-        .isEqualTo(Digest.of(Files.readAllBytes(right)).hash());
+        .isEqualTo(Digest.of(Files.readAllBytes(rightWheel)).hash());
     assertThat(json.get("inputs").get(0))
         .isEqualTo(
             JsonMapper.shared()
@@ -124,23 +124,23 @@ final class DiffCommandTest {
   }
 
   @Test
-  void unreadableInputEndsWithTwoAndOneLine() throws IOException {
-    Files.writeString(right, "no zip");
-    for (Path other : new Path[] {right, folder.resolve("gone.whl"), folder}) {
-      Result result = diff(left, other);
+  void exitsWith2ForUnreadableInput() throws IOException {
+    Files.writeString(rightWheel, "no zip");
+    for (Path unreadableInput : new Path[] {rightWheel, tempDir.resolve("gone.whl"), tempDir}) {
+      Result result = runDiff(leftWheel, unreadableInput);
       assertThat(result.exitCode()).isEqualTo(2);
       assertThat(result.err()).startsWith("error: ").hasLineCount(1);
       assertThat(result.out()).isEmpty();
     }
-    Files.writeString(Path.of(left + ".build.json"), "{");
-    Files.writeString(Path.of(right + ".build.json"), "{");
-    Files.copy(left, right, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-    assertThat(diff(left, right).err()).contains(".build.json: is not a build record");
+    Files.writeString(Path.of(leftWheel + ".build.json"), "{");
+    Files.writeString(Path.of(rightWheel + ".build.json"), "{");
+    Files.copy(leftWheel, rightWheel, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+    assertThat(runDiff(leftWheel, rightWheel).err()).contains(".build.json: is not a build record");
   }
 
   @Test
-  void helpSaysWhatTheExitCodesAre() {
-    Result result = diff("--help-all");
+  void listsExitCodesInHelp() {
+    Result result = runDiff("--help-all");
     assertThat(result.exitCode()).isZero();
     assertThat(result.out())
         .contains("asaman diff A B", "metadata-only")

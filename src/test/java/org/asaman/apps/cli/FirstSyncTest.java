@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
-import static org.asaman.apps.cli.SyncedProjectFixture.pin;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.apps.cli.SyncedProjectFixture.formatPinnedRequirement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -19,81 +19,85 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The first runs of `asaman sync` for tiny packages, some of which fail.
 final class FirstSyncTest {
-  @TempDir Path folder;
-  private BuildLockFixture world;
+  @TempDir Path tempDir;
+  private BuildLockFixture fixture;
 
   @BeforeEach
-  void makeProject() {
-    world = new BuildLockFixture(folder);
-    world.file("app/asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
+  void createProject() {
+    fixture = new BuildLockFixture(tempDir);
+    fixture.writeFile("app/asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private void require(String... pins) {
-    world.file("app/requirements.txt", String.join("", pins));
+  private void writeRequirements(String... requirementLines) {
+    fixture.writeFile("app/requirements.txt", String.join("", requirementLines));
   }
 
   /// A release whose backend first runs this code, and that also has a published wheel.
-  private String release(String name, String code) {
-    return pin(name, source(name, code), world.wheel(name, "1.0"));
+  private String publishRelease(String name, String backendCode) {
+    return formatPinnedRequirement(
+        name, publishSdist(name, backendCode), fixture.publishWheel(name, "1.0"));
   }
 
-  private Path source(String name, String code) {
-    return world.sdist(new SdistBuilder(name, "1.0").backend(code), name, "1.0");
+  private Path publishSdist(String name, String backendCode) {
+    return fixture.publishSdist(new SdistBuilder(name, "1.0").backend(backendCode), name, "1.0");
   }
 
   private Commands.Result sync(String... options) {
-    return world.run(
+    return fixture.run(
         Stream.concat(
-                Stream.of("sync", folder.resolve("app").toString(), "--no-install"),
+                Stream.of("sync", tempDir.resolve("app").toString(), "--no-install"),
                 Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private String read(String name) throws IOException {
-    return Files.readString(folder.resolve("app").resolve(name));
+  private String readProjectFile(String name) throws IOException {
+    return Files.readString(tempDir.resolve("app").resolve(name));
   }
 
   @Test
-  void aBackendStartsOnceAndGivesTheLockOfAsamanLock() throws IOException {
-    world.wheel("tool", "1.0");
-    require(
-        pin("demo", world.sdist("demo", "1.0", "tool")), pin("other", world.sdist("other", "1.0")));
+  void writesSameLockFileAsLockCommand() throws IOException {
+    fixture.publishWheel("tool", "1.0");
+    writeRequirements(
+        formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0", "tool")),
+        formatPinnedRequirement("other", fixture.publishSdist("other", "1.0")));
 
-    String said =
-        ends(
+    String output =
+        assertExitCode(
             0,
             sync("-v"),
             "2 packages: keeping 0, building 2 (0 compiled)",
             "commit these files: ");
 
-    assertThat(said.lines().filter("build  demo 1.0"::equals)).hasSize(1);
-    String lock = read("requirements.build.toml");
-    Files.delete(folder.resolve("app/requirements.build.toml"));
-    ends(0, world.runWithStore("empty", "lock", folder.resolve("app/requirements.txt").toString()));
-    assertThat(read("requirements.build.toml")).isEqualTo(lock);
-    assertThat(ends(0, sync("--locked"), "2 kept")).doesNotContain("commit", "keeping");
+    assertThat(output.lines().filter("build  demo 1.0"::equals)).hasSize(1);
+    String lock = readProjectFile("requirements.build.toml");
+    Files.delete(tempDir.resolve("app/requirements.build.toml"));
+    assertExitCode(
+        0,
+        fixture.runWithCache("empty", "lock", tempDir.resolve("app/requirements.txt").toString()));
+    assertThat(readProjectFile("requirements.build.toml")).isEqualTo(lock);
+    assertThat(assertExitCode(0, sync("--locked"), "2 kept")).doesNotContain("commit", "keeping");
   }
 
   @Test
-  void allFailuresComeAtOnceWithOneCommandAndFinishedWorkStays() throws IOException {
-    world.wheel("django", "1.0");
-    require(
-        release("good", ""),
-        release("broken", "assert False, 'no good'"),
-        release("needy", "import django"),
-        pin("closed", world.wheel("closed", "1.0")),
-        pin("django", world.wheel("django", "1.0")),
-        pin("lonely", source("lonely", "assert False")));
+  void reportsAllBuildFailuresWithOneSuggestedCommand() throws IOException {
+    fixture.publishWheel("django", "1.0");
+    writeRequirements(
+        publishRelease("good", ""),
+        publishRelease("broken", "assert False, 'no good'"),
+        publishRelease("needy", "import django"),
+        formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")),
+        formatPinnedRequirement("django", fixture.publishWheel("django", "1.0")),
+        formatPinnedRequirement("lonely", publishSdist("lonely", "assert False")));
 
-    Commands.Result failed = sync("--only-binary", "django");
+    Commands.Result failedSync = sync("--only-binary", "django");
 
-    ends(1, failed);
-    assertThat(failed.err())
+    assertExitCode(1, failedSync);
+    assertThat(failedSync.err())
         .containsSubsequence(
             "error: 4 packages failed\n",
             "  broken 1.0: the build failed (exit code 1): AssertionError: no good\n",
@@ -102,175 +106,195 @@ final class FirstSyncTest {
             "no published wheel fits\n",
             "  needy 1.0: the build needs django, which the package does not declare\n")
         .endsWith(" --fix --only-binary broken,closed\n");
-    assertThat(read("asaman.toml")).contains("only-binary = [\"django\"]");
-    assertThat(folder.resolve("app/wheels")).doesNotExist();
+    assertThat(readProjectFile("asaman.toml")).contains("only-binary = [\"django\"]");
+    assertThat(tempDir.resolve("app/wheels")).doesNotExist();
 
-    require(read("requirements.txt").replaceFirst("lonely.*\n", ""));
-    String said =
-        ends(0, sync("--fix", "--only-binary", "broken,closed"), "1 built, 1 cached, 3 downloaded");
-    assertThat(said.lines().filter(line -> line.contains("good"))).hasSize(1);
-    assertThat(read("asaman.toml"))
+    writeRequirements(readProjectFile("requirements.txt").replaceFirst("lonely.*\n", ""));
+    String output =
+        assertExitCode(
+            0, sync("--fix", "--only-binary", "broken,closed"), "1 built, 1 cached, 3 downloaded");
+    assertThat(output.lines().filter(line -> line.contains("good"))).hasSize(1);
+    assertThat(readProjectFile("asaman.toml"))
         .endsWith(
             """
             [packages.needy]
             # The build needs django, which the package does not declare.
             extra-build-requires = ["django==1.0"]
             """);
-    ends(0, sync("--locked"), "5 kept");
+    assertExitCode(0, sync("--locked"), "5 kept");
   }
 
   @Test
-  void adviceThatIsNotEnoughIsNotWritten() throws IOException {
-    world.wheel("six", "1.0");
-    world.wheel("toml", "1.0");
-    world.wheel("marker", "1.0");
-    require(release("greedy", "import six, marker"), release("twice", "import six, toml"));
+  void doesNotSaveAutomaticFixWhenBuildStillFails() throws IOException {
+    fixture.publishWheel("six", "1.0");
+    fixture.publishWheel("toml", "1.0");
+    fixture.publishWheel("marker", "1.0");
+    writeRequirements(
+        publishRelease("greedy", "import six, marker"),
+        publishRelease("twice", "import six, toml"));
 
-    Commands.Result fixed = sync("--fix");
+    Commands.Result fixResult = sync("--fix");
 
-    ends(1, fixed, "greedy 1.0: that was not enough", "error: 1 package failed");
-    assertThat(fixed.err().lines().toList().getLast())
+    assertExitCode(1, fixResult, "greedy 1.0: that was not enough", "error: 1 package failed");
+    assertThat(fixResult.err().lines().toList().getLast())
         .endsWith(" --only-binary greedy")
         .doesNotContain("--fix");
-    assertThat(read("asaman.toml"))
+    assertThat(readProjectFile("asaman.toml"))
         .contains("[\"six\", \"toml\"]")
         .doesNotContain("greedy", "marker", "only-binary");
-    assertThat(folder.resolve("app/requirements.build.toml"))
+    assertThat(tempDir.resolve("app/requirements.build.toml"))
         .as("greedy fails when it is asked")
         .doesNotExist();
   }
 
   @Test
-  void aToolThatSettingsNameMayBeNewerThanTheSource() {
-    world.wheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
-    require(release("needy", "import six"));
+  void allowsExtraBuildRequirementNewerThanSdist() {
+    fixture.publishWheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
+    writeRequirements(publishRelease("needy", "import six"));
 
-    ends(0, sync("--fix"), "1 built");
+    assertExitCode(0, sync("--fix"), "1 built");
   }
 
   @Test
-  void fixMendsABuildToolThatIsBuiltFromSource() throws IOException {
-    world.sdist("six", "1.0");
-    source("toml", "import six");
-    require(pin("demo", world.sdist("demo", "1.0", "toml")));
-    world.file(
+  void addsMissingRequirementOfBuildToolWithFixOption() throws IOException {
+    fixture.publishSdist("six", "1.0");
+    publishSdist("toml", "import six");
+    writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0", "toml")));
+    fixture.writeFile(
         "app/asaman.toml",
-        "build-deps = 'source'\nexclude-newer = '2025-01-01'\n" + read("asaman.toml"));
+        "build-deps = 'source'\nexclude-newer = '2025-01-01'\n" + readProjectFile("asaman.toml"));
 
-    assertThat(ends(1, sync(), "the build needs six")).contains("--fix");
-    ends(0, sync("--fix"), "1 built");
+    assertThat(assertExitCode(1, sync(), "the build needs six")).contains("--fix");
+    assertExitCode(0, sync("--fix"), "1 built");
 
-    assertThat(read("asaman.toml")).contains("[packages.toml]");
-    ends(0, sync("--locked"), "1 kept");
+    assertThat(readProjectFile("asaman.toml")).contains("[packages.toml]");
+    assertExitCode(0, sync("--locked"), "1 kept");
   }
 
   @Test
-  void oneBuildProvesAWheelButNotTheBuildThatMadeIt() {
-    require(release("demo", ""));
-    ends(0, sync());
-    String[] verify = {"verify", folder.resolve("app/wheels").toString(), "-v"};
+  void verifiesSyncedWheelWithOneFreshRebuild() {
+    writeRequirements(publishRelease("demo", ""));
+    assertExitCode(0, sync());
+    String[] verifyArguments = {"verify", tempDir.resolve("app/wheels").toString(), "-v"};
 
-    assertThat(ends(0, world.run(verify))).contains("rebuild  demo 1.0");
-    assertThat(ends(0, world.runWithStore("empty", verify))).containsOnlyOnce("\nbuild  demo 1.0");
+    assertThat(assertExitCode(0, fixture.run(verifyArguments))).contains("rebuild  demo 1.0");
+    assertThat(assertExitCode(0, fixture.runWithCache("empty", verifyArguments)))
+        .containsOnlyOnce("\nbuild  demo 1.0");
   }
 
   @Test
-  void aBuildThatVariesFailsTheProofWithTheCacheOfItsSync() {
-    require(
-        pin(
+  void failsVerificationOfNondeterministicBuildDespiteCache() {
+    writeRequirements(
+        formatPinnedRequirement(
             "demo",
-            world.sdist(
+            fixture.publishSdist(
                 new SdistBuilder("demo", "1.0")
                     .backend("import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
                 "demo",
                 "1.0")));
-    ends(0, sync());
+    assertExitCode(0, sync());
 
-    ends(1, world.run("verify", folder.resolve("app/wheels").toString()), "randomness");
+    assertExitCode(
+        1, fixture.run("verify", tempDir.resolve("app/wheels").toString()), "randomness");
   }
 
   @Test
-  void aWheelForANewerSystemLeadsToThePublishedOne() {
+  void suggestsOnlyBinaryWhenBuiltWheelNeedsNewerGlibc() {
     String tag =
         "py3-none-manylinux_2_99_" + System.getProperty("os.arch").replace("amd64", "x86_64");
-    SdistBuilder demo = new SdistBuilder("demo", "1.0");
-    demo.file("backend/own.py", demo.files().get("backend/own.py").replace("py3-none-any", tag));
-    require(pin("demo", world.sdist(demo, "demo", "1.0"), world.wheel("demo", "1.0")));
+    SdistBuilder demoSdist = new SdistBuilder("demo", "1.0");
+    demoSdist.file(
+        "backend/own.py", demoSdist.files().get("backend/own.py").replace("py3-none-any", tag));
+    writeRequirements(
+        formatPinnedRequirement(
+            "demo",
+            fixture.publishSdist(demoSdist, "demo", "1.0"),
+            fixture.publishWheel("demo", "1.0")));
 
-    ends(
+    assertExitCode(
         2,
-        world.run("sync", folder.resolve("app").toString()),
+        fixture.run("sync", tempDir.resolve("app").toString()),
         "newer system",
         "--only-binary demo");
   }
 
   @Test
-  void eachRefusedSdistLeadsToThePublishedWheel() {
-    world.wheel("maturin", "1.0");
-    SdistBuilder broken =
+  void suggestsOnlyBinaryForEveryRejectedSdist() {
+    fixture.publishWheel("maturin", "1.0");
+    SdistBuilder invalidCargoLockSdist =
         new SdistBuilder("broken", "1.0").file("Cargo.toml", "").file("Cargo.lock", "[");
-    SdistBuilder large =
+    SdistBuilder oversizedCargoLockSdist =
         new SdistBuilder("large", "1.0")
             .file("Cargo.toml", "")
             .file("Cargo.lock", "#".repeat(1 << 21));
-    SdistBuilder outside = new SdistBuilder("outside", "1.0").file("../../module.py", "");
-    require(
-        pin(
+    SdistBuilder pathTraversalSdist =
+        new SdistBuilder("outside", "1.0").file("../../module.py", "");
+    writeRequirements(
+        formatPinnedRequirement(
             "broken",
-            world.sdist(broken, "broken", "1.0", "maturin"),
-            world.wheel("broken", "1.0")),
-        pin("large", world.sdist(large, "large", "1.0", "maturin"), world.wheel("large", "1.0")),
-        pin("outside", world.sdist(outside, "outside", "1.0"), world.wheel("outside", "1.0")));
+            fixture.publishSdist(invalidCargoLockSdist, "broken", "1.0", "maturin"),
+            fixture.publishWheel("broken", "1.0")),
+        formatPinnedRequirement(
+            "large",
+            fixture.publishSdist(oversizedCargoLockSdist, "large", "1.0", "maturin"),
+            fixture.publishWheel("large", "1.0")),
+        formatPinnedRequirement(
+            "outside",
+            fixture.publishSdist(pathTraversalSdist, "outside", "1.0"),
+            fixture.publishWheel("outside", "1.0")));
 
-    ends(1, sync(), "Cargo.lock:1", "larger than 1 MiB", "--only-binary broken,large,outside");
-    ends(0, sync("--only-binary", "broken,large,outside"), "3 downloaded");
+    assertExitCode(
+        1, sync(), "Cargo.lock:1", "larger than 1 MiB", "--only-binary broken,large,outside");
+    assertExitCode(0, sync("--only-binary", "broken,large,outside"), "3 downloaded");
   }
 
   @Test
-  void aWrongHashGetsNoPublishedWheel() {
-    Path wheel = world.wheel("demo", "1.0");
-    Path sdist = world.sdist("demo", "1.0");
-    require(pin("demo", sdist, wheel));
-    world.index.failing(
+  void doesNotSuggestOnlyBinaryAfterHashMismatch() {
+    Path wheel = fixture.publishWheel("demo", "1.0");
+    Path sdist = fixture.publishSdist("demo", "1.0");
+    writeRequirements(formatPinnedRequirement("demo", sdist, wheel));
+    fixture.index.failing(
         "/files/" + sdist.getFileName(),
-        new FakeIndex.Fault.Other(new byte[BuildLockFixture.bytes(sdist).length]));
+        new FakeIndex.Fault.Other(new byte[BuildLockFixture.readBytes(sdist).length]));
 
-    assertThat(ends(1, sync(), "hash mismatch")).doesNotContain("only-binary", "to go on");
+    assertThat(assertExitCode(1, sync(), "hash mismatch"))
+        .doesNotContain("only-binary", "to go on");
   }
 
   @Test
-  void aPublishedWheelIsComparedOnceAndAnIgnoredFolderIsNamed() throws Exception {
-    require(release("demo", ""));
-    world.file("app/.gitignore", "dist\n*.whl\n");
+  void warnsOnceAboutSdistMismatchAndGitIgnoredWheels() throws Exception {
+    writeRequirements(publishRelease("demo", ""));
+    fixture.writeFile("app/.gitignore", "dist\n*.whl\n");
     assertThat(
-            new ProcessBuilder("git", "init", "-q", folder.resolve("app").toString())
+            new ProcessBuilder("git", "init", "-q", tempDir.resolve("app").toString())
                 .start()
                 .waitFor())
         .isZero();
 
-    ends(
+    assertExitCode(
         0,
         sync("--only-binary", "demo"),
         "demo 1.0: in its published wheel, demo",
         "git ignores ",
         ".gitignore:2");
 
-    org.apache.commons.io.file.PathUtils.deleteDirectory(folder.resolve("app/wheels"));
-    assertThat(ends(0, sync(), "1 downloaded")).doesNotContain("warning");
+    org.apache.commons.io.file.PathUtils.deleteDirectory(tempDir.resolve("app/wheels"));
+    assertThat(assertExitCode(0, sync(), "1 downloaded")).doesNotContain("warning");
   }
 
   @Test
-  void aKnownLongCompilationIsNamedWithThePlan() {
+  void announcesPackageKnownToCompileSlowly() {
     Path wheel =
-        world.wheel(
+        fixture.publishWheel(
             "orjson-1.0-py3-none-"
                 + "manylinux2014_"
                 + System.getProperty("os.arch").replace("amd64", "x86_64")
                 + ".whl",
             "orjson",
             "1.0",
-            BuildLockFixture.UPLOADED);
-    require(pin("orjson", world.sdist("orjson", "1.0"), wheel));
+            BuildLockFixture.SDIST_UPLOAD_TIME);
+    writeRequirements(
+        formatPinnedRequirement("orjson", fixture.publishSdist("orjson", "1.0"), wheel));
 
     assertThat(sync().err())
         .startsWith(
@@ -279,40 +303,41 @@ final class FirstSyncTest {
   }
 
   @Test
-  void fixWritesSettingsAgainThatAKeptWheelNeeds() throws IOException {
-    world.wheel("six", "1.0");
-    require(release("needy", "import six"));
-    ends(0, sync("--fix"));
-    String settings = read("asaman.toml");
-    world.file("app/asaman.toml", settings.replaceFirst("(?s)\n\\[packages.*", ""));
+  void restoresDeletedBuildSettingsWithFixOption() throws IOException {
+    fixture.publishWheel("six", "1.0");
+    writeRequirements(publishRelease("needy", "import six"));
+    assertExitCode(0, sync("--fix"));
+    String settings = readProjectFile("asaman.toml");
+    fixture.writeFile("app/asaman.toml", settings.replaceFirst("(?s)\n\\[packages.*", ""));
 
-    ends(0, sync("--fix"), "1 kept");
+    assertExitCode(0, sync("--fix"), "1 kept");
 
-    assertThat(read("asaman.toml")).isEqualTo(settings);
+    assertThat(readProjectFile("asaman.toml")).isEqualTo(settings);
   }
 
   @Test
-  void aSourceCannotPutItsOwnToolIntoTheSettings() throws IOException {
-    world.wheel("six", "1.0");
-    Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(folder);
-    world.index.add(
+  void doesNotSaveAutomaticFixForToolChosenBySdist() throws IOException {
+    fixture.publishWheel("six", "1.0");
+    Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(tempDir);
+    fixture.index.add(
         "marker",
         tool.getFileName().toString(),
-        BuildLockFixture.bytes(tool),
+        BuildLockFixture.readBytes(tool),
         Map.of("upload-time", "2024-01-01T00:00:00Z"));
-    require(pin("demo", world.sdist("demo", "1.0", "marker")));
+    writeRequirements(
+        formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0", "marker")));
 
-    ends(1, sync("--fix"), "the build needs six");
+    assertExitCode(1, sync("--fix"), "the build needs six");
 
-    assertThat(read("asaman.toml")).doesNotContain("marker");
+    assertThat(readProjectFile("asaman.toml")).doesNotContain("marker");
   }
 
   @Test
-  void theSettingsKeepNoPublishedWheelThatIsNotThere() throws IOException {
-    require(pin("demo", world.sdist("demo", "1.0")));
+  void doesNotSaveOnlyBinaryForPackageWithoutWheel() throws IOException {
+    writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0")));
 
-    ends(1, sync("--only-binary", "demo"), "take demo out of --only-binary");
+    assertExitCode(1, sync("--only-binary", "demo"), "take demo out of --only-binary");
 
-    assertThat(read("asaman.toml")).doesNotContain("demo");
+    assertThat(readProjectFile("asaman.toml")).doesNotContain("demo");
   }
 }

@@ -23,138 +23,148 @@ import picocli.CommandLine;
 
 /// Every command or option that a message names exists for the commands that can print it.
 class HintsTest {
-  private static final Pattern STRING =
+  private static final Pattern JAVA_LITERAL_OR_COMMENT =
       Pattern.compile(
           "'(?:\\\\.|[^'\\\\])'|//.*|\"\"\"(?s:.*?)\"\"\"|\"((?:\\\\.|[^\"\\\\\\n])*+)\"");
-  private static final Pattern WORD =
+  private static final Pattern COMMAND_OR_OPTION_TOKEN =
       Pattern.compile(
           "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pip|pipenv|Consider|install(?= --)|uv|container|cython|zstd) |pip-compile|[;,]");
-  private static final Pattern ADVICE = Pattern.compile("(?:run|see|use|with) asaman ([a-z]+)");
-  private static final String ENGINE = "sync build stress lock bundle verify evidence serve";
+  private static final Pattern SUGGESTED_COMMAND =
+      Pattern.compile("(?:run|see|use|with) asaman ([a-z]+)");
+  private static final String COMMANDS_THAT_BUILD =
+      "sync build stress lock bundle verify evidence serve";
 
   /// Which commands print the messages of a file. The first fit counts; others can come from every
   /// command that builds.
-  private static final List<Map.Entry<String, String>> READERS =
+  private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
-          entry(
+          mapFilesToCommands(
               "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|Program",
               ""),
-          entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
-          entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
-          entry("sync/verify/\\w+", "verify"),
-          entry("asaman/sync/.+|PackageInstallFilter", "sync"),
-          entry("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
-          entry("SdistFinder", "sync build stress lock bundle"),
-          entry("CanonicaliseCommand", "canonicalize"),
-          entry(
+          mapFilesToCommands("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
+          mapFilesToCommands("apps/serve/\\w+|Serve(Run|Command)", "serve"),
+          mapFilesToCommands("sync/verify/\\w+", "verify"),
+          mapFilesToCommands("asaman/sync/.+|PackageInstallFilter", "sync"),
+          mapFilesToCommands("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
+          mapFilesToCommands("SdistFinder", "sync build stress lock bundle"),
+          mapFilesToCommands("CanonicaliseCommand", "canonicalize"),
+          mapFilesToCommands(
               "ReleaseBuildSummaryFormatter|WheelRepairOptions|WheelWithBuildRecord|WheelBuildService",
               "build"),
-          entry(
+          mapFilesToCommands(
               "BuildInputOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
-          entry("ToolchainPlanner|TargetSystemFactory|CompilerPinningOptions", "build stress lock"),
-          entry("RequirementsLockfileGenerator|LockfileUpdatePlan|ProblemFormatter", "lock"),
-          entry(
+          mapFilesToCommands(
+              "ToolchainPlanner|TargetSystemFactory|CompilerPinningOptions", "build stress lock"),
+          mapFilesToCommands(
+              "RequirementsLockfileGenerator|LockfileUpdatePlan|ProblemFormatter", "lock"),
+          mapFilesToCommands(
               "InterpreterFilteredRequirements|RequirementLine|ParsedProjectFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
-          entry(
+          mapFilesToCommands(
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
               "build stress lock serve"),
-          entry(
+          mapFilesToCommands(
               "GroupAndExtraOptions|SkippedDependencyReport",
               "build stress lock bundle verify generate"),
-          entry("AttestationSigningOptions", "build stress verify"),
-          entry("ReportFileWriter", "stress verify evidence diff"),
-          entry(
+          mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
+          mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
+          mapFilesToCommands(
               "Verifier|VenvToPublishedWheelsComparer|WheelsWithSameFindings|Cause|ResultAndFindingFormatter|AcceptFindingsOptions",
               "verify"),
-          entry(
+          mapFilesToCommands(
               "BaselineRevisionOption|Baseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
-          entry("VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));
+          mapFilesToCommands(
+              "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));
 
   private final Map<String, CommandLine> commands = new HashMap<>();
 
   HintsTest() {
     Console console = new Console(Map.of(), System.out, System.err);
-    commands.putAll(CommandLineRunner.asaman(console).getSubcommands());
-    commands.put("generate", CommandLineRunner.generate(console));
+    commands.putAll(CommandLineRunner.createAsamanCommandLine(console).getSubcommands());
+    commands.put("generate", CommandLineRunner.createGenerateCommandLine(console));
   }
 
-  private static Map.Entry<String, String> entry(String files, String readers) {
-    return Map.entry(".*/(" + files + ")\\.java", readers);
+  private static Map.Entry<String, String> mapFilesToCommands(
+      String filePattern, String commandNames) {
+    return Map.entry(".*/(" + filePattern + ")\\.java", commandNames);
   }
 
-  private String readers(Path file) {
-    String own = file.getFileName().toString().replace("Command.java", "").toLowerCase(Locale.ROOT);
-    return READERS.stream()
+  private String findCommandsForFile(Path file) {
+    String commandName =
+        file.getFileName().toString().replace("Command.java", "").toLowerCase(Locale.ROOT);
+    return COMMANDS_BY_FILE_PATTERN.stream()
         .filter(entry -> file.toString().matches(entry.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElse(commands.containsKey(own) ? own : ENGINE);
+        .orElse(commands.containsKey(commandName) ? commandName : COMMANDS_THAT_BUILD);
   }
 
-  private List<String> faults(String message, String readers) {
-    List<String> faults = new ArrayList<>();
-    ADVICE
+  private List<String> findInvalidSuggestions(String message, String commandNames) {
+    List<String> errors = new ArrayList<>();
+    SUGGESTED_COMMAND
         .matcher(message)
         .results()
-        .filter(found ->
-            !commands.containsKey(found.group(1))
-                && !LegacyCommandTranslator.COMMANDS.containsKey(found.group(1)))
-        .forEach(found -> faults.add("no command " + found.group(1)));
-    String owners = readers;
-    for (MatchResult word : WORD.matcher(message).results().toList()) {
-      if (word.group(1) != null) {
-        owners = commands.containsKey(word.group(1)) ? word.group(1) : owners;
-      } else if (word.group(2) == null) {
-        owners = word.group().length() == 1 ? readers : "";
-      } else if (!word.group().equals("--hash")) {
-        Stream.of(owners.split(" "))
+        .filter(match ->
+            !commands.containsKey(match.group(1))
+                && !LegacyCommandTranslator.LEGACY_COMMANDS.containsKey(match.group(1)))
+        .forEach(match -> errors.add("no command " + match.group(1)));
+    String currentCommands = commandNames;
+    for (MatchResult token : COMMAND_OR_OPTION_TOKEN.matcher(message).results().toList()) {
+      if (token.group(1) != null) {
+        currentCommands = commands.containsKey(token.group(1)) ? token.group(1) : currentCommands;
+      } else if (token.group(2) == null) {
+        currentCommands = token.group().length() == 1 ? commandNames : "";
+      } else if (!token.group().equals("--hash")) {
+        Stream.of(currentCommands.split(" "))
             .filter(name ->
                 !name.isEmpty()
-                    && commands.get(name).getCommandSpec().findOption(word.group()) == null)
-            .forEach(name -> faults.add(name + " " + word.group()));
+                    && commands.get(name).getCommandSpec().findOption(token.group()) == null)
+            .forEach(name -> errors.add(name + " " + token.group()));
       }
     }
-    return faults;
+    return errors;
   }
 
   @Test
-  void theCheckFindsWrongAdvice() {
-    assertThat(faults("use --raw, or run asaman lock --quick, or run asaman pin", "build verify"))
+  void detectsSuggestionsOfUnknownCommandsAndOptions() {
+    assertThat(
+            findInvalidSuggestions(
+                "use --raw, or run asaman lock --quick, or run asaman pin", "build verify"))
         .containsExactly("no command pin", "verify --raw", "lock --quick");
   }
 
   @Test
-  void messagesNameOnlyWhatTheirCommandsTake() throws IOException {
-    List<String> faults = new ArrayList<>();
+  void mentionsOnlyExistingCommandsAndOptionsInMessages() throws IOException {
+    List<String> errors = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         // Joins the pieces of a sentence.
         String source =
             Files.readString(file)
                 .replaceAll("(?<!\\\\)\"\\s*\\+\\s*([\\w.()]+\\s*\\+\\s*)?\"(?!\"\")", "");
-        STRING
+        JAVA_LITERAL_OR_COMMENT
             .matcher(source)
             .results()
-            .map(found -> found.group(1))
+            .map(match -> match.group(1))
             .filter(text -> text != null && !text.endsWith("\\)") && text.strip().contains(" "))
             .forEach(text -> {
-              List<String> wrong = faults(text, readers(file));
-              if (!wrong.isEmpty()) {
-                faults.add(file.getFileName() + ": " + text + " " + wrong);
+              List<String> invalidSuggestions =
+                  findInvalidSuggestions(text, findCommandsForFile(file));
+              if (!invalidSuggestions.isEmpty()) {
+                errors.add(file.getFileName() + ": " + text + " " + invalidSuggestions);
               }
             });
       }
     }
 
-    assertThat(String.join("\n", faults)).isEmpty();
+    assertThat(String.join("\n", errors)).isEmpty();
   }
 
   @Test
-  void anUnknownOptionLeadsToAKnownOne() {
-    for (String command : ENGINE.split(" ")) {
+  void suggestsOnlyValidReplacementsForUnknownOption() {
+    for (String command : COMMANDS_THAT_BUILD.split(" ")) {
       for (String option :
           List.of(
               "-w",
@@ -164,13 +174,14 @@ class HintsTest {
               "--require-hashes",
               "--no-cache",
               "--default-index")) {
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        PrintStream stream = new PrintStream(printed, true, UTF_8);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(output, true, UTF_8);
         assertThat(
                 new CommandLineRunner("asaman", new Console(Map.of(), stream, stream))
                     .run(command, option))
             .isEqualTo(2);
-        assertThat(faults(printed.toString(UTF_8).split(";", 2)[1], command)).isEmpty();
+        assertThat(findInvalidSuggestions(output.toString(UTF_8).split(";", 2)[1], command))
+            .isEmpty();
       }
     }
   }

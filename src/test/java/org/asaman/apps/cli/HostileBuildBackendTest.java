@@ -14,32 +14,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a build backend answers that wants to do harm.
 final class HostileBuildBackendTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private BuildLockFixture world;
+  private BuildLockFixture fixture;
 
   @BeforeEach
-  void open() {
-    world = new BuildLockFixture(folder);
+  void setUp() {
+    fixture = new BuildLockFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private void demo(String asked) {
-    world.requirements(
-        world.sdist(
+  private void publishSdistWithRequiresHook(String hookBody) {
+    fixture.writeRequirements(
+        fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .backend("def get_requires_for_build_wheel(config_settings=None):\n" + asked),
+                .backend("def get_requires_for_build_wheel(config_settings=None):\n" + hookBody),
             "demo",
             "1.0"));
   }
 
   @Test
-  void buildsThoughOnlyAskedForItsRequirements() {
-    demo(
+  void rejectsBackendThatBuildsWheelInGetRequiresHook() {
+    publishSdistWithRequiresHook(
         """
             out = os.environ["PWD"] + "/out/"
             open(out + "demo-1.0-py3-none-any.whl", "w").close()
@@ -47,7 +47,7 @@ final class HostileBuildBackendTest {
                 result.write('{"wheel": "demo-1.0-py3-none-any.whl"}')
             return []
         """);
-    Result result = world.lock();
+    Result result = fixture.lock();
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err())
         .contains("demo 1.0: its build backend built where it was only asked what it requires")
@@ -56,9 +56,9 @@ final class HostileBuildBackendTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'?' * 300_000", "'x' * 300_000", "'x>=1.' + '0' * 300_000"})
-  void asksForMoreThanALineHolds(String asked) {
-    demo("    return [" + asked + "]\n");
-    Result result = world.build();
+  void truncatesOversizedRequirementInErrorMessage(String requirementExpression) {
+    publishSdistWithRequiresHook("    return [" + requirementExpression + "]\n");
+    Result result = fixture.build();
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("demo 1.0: ").doesNotContain("Exception");
     assertThat(result.err().lines()).allMatch(line -> line.length() < 1000);

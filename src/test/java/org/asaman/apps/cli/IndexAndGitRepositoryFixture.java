@@ -15,16 +15,16 @@ import org.asaman.testing.SdistBuilder;
 
 /// An index and a code host for the project `tool`. Git maps every https address to a local folder.
 final class IndexAndGitRepositoryFixture implements AutoCloseable {
-  static final String URL = "https://code.test/team/tool";
-  final RepublishableReleaseFixture releases;
-  private final Path folder;
+  static final String REPOSITORY_URL = "https://code.test/team/tool";
+  final RepublishableReleaseFixture releaseFixture;
+  private final Path directory;
 
-  IndexAndGitRepositoryFixture(Path folder) throws IOException {
-    this.folder = folder;
-    releases = new RepublishableReleaseFixture(folder);
+  IndexAndGitRepositoryFixture(Path directory) throws IOException {
+    this.directory = directory;
+    releaseFixture = new RepublishableReleaseFixture(directory);
     Path config =
         Files.writeString(
-            folder.resolve("gitconfig"),
+            directory.resolve("gitconfig"),
             """
             [url "%shosts/"]
             insteadOf = https://
@@ -34,84 +34,84 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
             name = test
             email = test@example.invalid
             """
-                .formatted(folder.toUri()));
-    releases.variables.putAll(
+                .formatted(directory.toUri()));
+    releaseFixture.extraEnvironment.putAll(
         Map.of("GIT_CONFIG_GLOBAL", config.toString(), "GIT_CONFIG_NOSYSTEM", "1"));
-    Files.writeString(requirements(), "tool==1.0\n");
-    settings("");
+    Files.writeString(requirementsFile(), "tool==1.0\n");
+    writeSettings("");
   }
 
-  Path requirements() {
-    return folder.resolve("requirements.txt");
+  Path requirementsFile() {
+    return directory.resolve("requirements.txt");
   }
 
-  void settings(String more) throws IOException {
+  void writeSettings(String extraSettings) throws IOException {
     Files.writeString(
-        folder.resolve("pyproject.toml"),
-        "[tool.asaman.verify]\nrepository-hosts = ['code.test']\n" + more + "\n");
+        directory.resolve("pyproject.toml"),
+        "[tool.asaman.verify]\nrepository-hosts = ['code.test']\n" + extraSettings + "\n");
   }
 
-  static SdistBuilder project(String version, String url) {
+  static SdistBuilder createProject(String version, String url) {
     SdistBuilder project =
-        new SdistBuilder("tool", version).file("tool.py", RepublishableReleaseFixture.HONEST);
+        new SdistBuilder("tool", version).file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE);
     return project.file(
         "PKG-INFO", project.files().get("PKG-INFO") + "Project-URL: Source, " + url + "\n");
   }
 
-  Path checkout(String url) {
-    return folder.resolve(url.replace("https://", "hosts/"));
+  Path getRepositoryDirectory(String url) {
+    return directory.resolve(url.replace("https://", "hosts/"));
   }
 
-  String git(String url, String... arguments) throws Exception {
+  String runGit(String url, String... arguments) throws Exception {
     ProcessBuilder command =
         new ProcessBuilder(Stream.concat(Stream.of("git"), Stream.of(arguments)).toList())
-            .directory(Files.createDirectories(checkout(url)).toFile())
+            .directory(Files.createDirectories(getRepositoryDirectory(url)).toFile())
             .redirectErrorStream(true);
-    command.environment().putAll(releases.variables);
-    Process git = command.start();
-    String output = new String(git.getInputStream().readAllBytes(), UTF_8).strip();
-    assertThat(git.waitFor()).as(output).isZero();
+    command.environment().putAll(releaseFixture.extraEnvironment);
+    Process process = command.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    assertThat(process.waitFor()).as(output).isZero();
     return output;
   }
 
   /// Commits and tags the project's files, and returns the commit.
-  String commit(String url, SdistBuilder project, String tag) throws Exception {
-    git(url, "init", "-b", "main");
+  String commitAndTag(String url, SdistBuilder project, String tag) throws Exception {
+    runGit(url, "init", "-b", "main");
     for (var file : project.files().entrySet()) {
-      Path path = checkout(url).resolve(file.getKey());
+      Path path = getRepositoryDirectory(url).resolve(file.getKey());
       Files.createDirectories(path.resolveSibling(""));
       Files.writeString(path, file.getValue());
     }
-    git(url, "add", ".", ":!PKG-INFO");
-    git(url, "commit", "--allow-empty", "-m", "Release " + tag + " at " + url);
-    git(url, "tag", "-f", tag);
-    return git(url, "rev-parse", "HEAD");
+    runGit(url, "add", ".", ":!PKG-INFO");
+    runGit(url, "commit", "--allow-empty", "-m", "Release " + tag + " at " + url);
+    runGit(url, "tag", "-f", tag);
+    return runGit(url, "rev-parse", "HEAD");
   }
 
   /// Publishes source distributions, and a wheel that agrees with the last.
   void publish(SdistBuilder... projects) throws IOException {
-    List<RepublishableReleaseFixture.Upload> files = new ArrayList<>();
+    List<RepublishableReleaseFixture.IndexFile> files = new ArrayList<>();
     for (SdistBuilder project : projects) {
-      files.add(releases.sdist(project));
+      files.add(releaseFixture.createSdist(project));
     }
     files.add(
-        releases.wheel(
+        releaseFixture.createWheel(
             "1.0-py3-none-any", projects[projects.length - 1].files().getOrDefault("tool.py", "")));
-    releases.publish(files);
+    releaseFixture.publish(files);
   }
 
-  String verify(int exitCode, String... options) throws IOException {
-    Commands.Result run = releases.verify(requirements(), options);
-    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
-    return run.out();
+  String verifyExpectingExitCode(int exitCode, String... options) throws IOException {
+    Commands.Result result = releaseFixture.verify(requirementsFile(), options);
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    return result.out();
   }
 
-  String field(String pointer) {
-    return releases.results().getFirst().at(pointer).asString("");
+  String readResultField(String jsonPointer) {
+    return releaseFixture.readResults().getFirst().at(jsonPointer).asString("");
   }
 
   @Override
   public void close() {
-    releases.close();
+    releaseFixture.close();
   }
 }

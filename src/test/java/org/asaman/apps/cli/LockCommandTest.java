@@ -18,27 +18,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `asaman lock`, and builds from locks, with the real uv and sandbox and an index on this machine.
 final class LockCommandTest {
-  private static final String DEMO = "demo-1.0-py3-none-any.whl";
+  private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private BuildLockFixture world;
+  private BuildLockFixture fixture;
 
   @BeforeEach
-  void open() {
-    world = new BuildLockFixture(folder);
-    world.wheel("tool", "1.0");
-    world.wheel("lib", "2.0");
+  void setUp() {
+    fixture = new BuildLockFixture(tempDir);
+    fixture.publishWheel("tool", "1.0");
+    fixture.publishWheel("lib", "2.0");
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// Needs `tool` as its source says and `lib` as its backend says.
-  private Path demo() {
-    return world.sdist(
+  private Path publishDemoSdist() {
+    return fixture.publishSdist(
         new SdistBuilder("demo", "1.0")
             .backend(
                 """
@@ -50,113 +50,117 @@ final class LockCommandTest {
         "tool");
   }
 
-  private static void isFine(Result result) {
+  private static void assertSucceeds(Result result) {
     assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
   @Test
-  void theLockHoldsEveryInputAndBuildsTheSameWithoutAnIndex() {
-    world.requirements(demo());
-    isFine(world.build());
-    String hash = world.hash(DEMO);
+  void buildsIdenticalWheelFromLockWhenIndexIsOffline() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.build());
+    String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
 
-    isFine(world.lock());
+    assertSucceeds(fixture.lock());
 
-    assertThat(world.lockText())
+    assertThat(fixture.readLockFile())
         .contains("lock-version = \"1.0\"", "[interpreter]", "name = \"demo\"")
         .contains("requires = [\"tool\"]", "dynamic-requires = [\"lib>=1\"]")
         .contains("as-of = 2024-03-01T00:00:00Z", "as-of-reason = \"upload_time\"")
         .contains("    \"lib==2.0\",\n    \"tool==1.0\",\n")
-        .contains("upload-time = " + BuildLockFixture.UPLOADED, "size = ", "hashes = { sha256 = ");
-    isFine(world.buildWithStore("another", "--locked"));
-    long asked = world.index.requests().size();
-    world.index.close();
-    Result again = world.buildWithStore("another", "--locked");
-    isFine(again);
-    assertThat(again.err()).contains("using the build tools pinned in");
-    assertThat(world.index.requests()).hasSize((int) asked);
-    assertThat(world.hash(DEMO)).isEqualTo(hash);
+        .contains(
+            "upload-time = " + BuildLockFixture.SDIST_UPLOAD_TIME,
+            "size = ",
+            "hashes = { sha256 = ");
+    assertSucceeds(fixture.buildWithCache("another", "--locked"));
+    long requestCount = fixture.index.requests().size();
+    fixture.index.close();
+    Result offlineResult = fixture.buildWithCache("another", "--locked");
+    assertSucceeds(offlineResult);
+    assertThat(offlineResult.err()).contains("using the build tools pinned in");
+    assertThat(fixture.index.requests()).hasSize((int) requestCount);
+    assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
   }
 
   @Test
-  void withALockAnIndexIsAskedOnceForEachToolAndThePublishedWheel() {
-    world.requirements(demo());
-    isFine(world.lock());
-    long before = world.index.requests().size();
+  void fetchesEachIndexPageOnceWhenBuildingFromLock() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    long initialRequestCount = fixture.index.requests().size();
 
-    isFine(world.buildWithStore("another"));
+    assertSucceeds(fixture.buildWithCache("another"));
 
-    world.editLock("lock-version", "\nlock-version");
-    isFine(world.buildWithStore("another"));
+    fixture.editLock("lock-version", "\nlock-version");
+    assertSucceeds(fixture.buildWithCache("another"));
 
-    assertThat(world.index.requests().stream().skip(before))
+    assertThat(fixture.index.requests().stream().skip(initialRequestCount))
         .map(FakeIndex.Request::path)
         .filteredOn(path -> path.endsWith("/"))
         .containsExactlyInAnyOrder("/simple/demo/", "/simple/tool/", "/simple/lib/");
   }
 
   @Test
-  void aFileThatIsNoMoreAtItsAddressIsFoundByItsHash() {
-    world.requirements(demo());
-    isFine(world.lock());
-    world.editLock(world.index.authority(), "127.0.0.1:9");
+  void findsFileByHashWhenLockedUrlIsUnreachable() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    fixture.editLock(fixture.index.authority(), "127.0.0.1:9");
 
-    isFine(world.buildWithStore("another"));
+    assertSucceeds(fixture.buildWithCache("another"));
   }
 
   @Test
-  void anIndexThatStatesNeitherSizesNorTimesWillDo() {
-    var _ = world.index.serving(FakeIndex.Form.HTML);
-    world.requirements(demo());
-    isFine(world.lock());
-    isFine(world.buildWithStore("another", "--locked"));
-    String hash = world.hash(DEMO);
-    Path bundle = folder.resolve("bundle.tar");
-    isFine(bundle(bundle));
-    world.index.close();
+  void supportsIndexWithoutFileSizesOrUploadTimes() {
+    var _ = fixture.index.serving(FakeIndex.Form.HTML);
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    assertSucceeds(fixture.buildWithCache("another", "--locked"));
+    String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
+    Path bundle = tempDir.resolve("bundle.tar");
+    assertSucceeds(bundle(bundle));
+    fixture.index.close();
 
-    isFine(world.buildWithStore("another", "--locked"));
-    isFine(world.buildWithStore("third", "--locked", "--bundle", bundle.toString()));
+    assertSucceeds(fixture.buildWithCache("another", "--locked"));
+    assertSucceeds(fixture.buildWithCache("third", "--locked", "--bundle", bundle.toString()));
 
-    assertThat(world.lockText()).contains("as-of-reason = \"today\"");
-    assertThat(world.hash(DEMO)).isEqualTo(hash);
+    assertThat(fixture.readLockFile()).contains("as-of-reason = \"today\"");
+    assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
   }
 
   @Test
-  void anSdistThatIsNowhereIsNamed() {
-    Path demo = demo();
-    world.requirements(demo);
-    isFine(world.lock());
-    world.editLock("demo-1.0.tar.gz\", size", "gone-1.0.tar.gz\", size");
+  void reportsLockedSdistThatCannotBeFound() {
+    Path demoSdist = publishDemoSdist();
+    fixture.writeRequirements(demoSdist);
+    assertSucceeds(fixture.lock());
+    fixture.editLock("demo-1.0.tar.gz\", size", "gone-1.0.tar.gz\", size");
 
-    isFine(world.buildWithStore("another"));
-    world.editLock(BuildLockFixture.sha256(demo), "ab".repeat(32));
-    Path _ = world.file("requirements.txt", "demo==1.0 --hash=sha256:" + "ab".repeat(32) + "\n");
-    Result missing = world.buildWithStore("third");
-    assertThat(missing.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(missing.err())
+    assertSucceeds(fixture.buildWithCache("another"));
+    fixture.editLock(BuildLockFixture.sha256(demoSdist), "ab".repeat(32));
+    Path _ =
+        fixture.writeFile("requirements.txt", "demo==1.0 --hash=sha256:" + "ab".repeat(32) + "\n");
+    Result missingSdistResult = fixture.buildWithCache("third");
+    assertThat(missingSdistResult.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(missingSdistResult.err())
         .contains(
             "demo-1.0.tar.gz: not found at ", ", and nowhere else with its hash; name a folder");
   }
 
   @Test
-  void withoutALockTheOptionsThatNeedOneStopAndNameTheCommand() {
-    world.requirements(demo());
+  void suggestsLockCommandWhenRequiredLockFileIsMissing() {
+    fixture.writeRequirements(publishDemoSdist());
 
-    Result locked = world.build("--locked");
-    Result source = world.build("--build-deps=source");
+    Result lockedBuildResult = fixture.build("--locked");
+    Result sourceBuildResult = fixture.build("--build-deps=source");
 
-    assertThat(locked.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(locked.err()).contains("--locked needs it; make it with asaman lock ");
-    assertThat(source.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(source.err()).contains("make it with asaman lock --build-deps=source ");
-    isFine(world.lock());
-    assertThat(world.build("--build-deps=source").err())
+    assertThat(lockedBuildResult.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(lockedBuildResult.err()).contains("--locked needs it; make it with asaman lock ");
+    assertThat(sourceBuildResult.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(sourceBuildResult.err()).contains("make it with asaman lock --build-deps=source ");
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.build("--build-deps=source").err())
         .contains("does not say how to build the build tools from source")
         .contains("asaman lock --build-deps=source");
-    assertThat(world.build("--as-of", "2024-01-01").err())
+    assertThat(fixture.build("--as-of", "2024-01-01").err())
         .contains("--exclude-newer has no effect with the lock file");
-    assertThat(world.run("-s", folder.resolve("demo-1.0.tar.gz").toString(), "--locked").err())
+    assertThat(fixture.run("-s", tempDir.resolve("demo-1.0.tar.gz").toString(), "--locked").err())
         .contains("--locked needs a lock file, and a source distribution has none");
   }
 
@@ -178,28 +182,29 @@ final class LockCommandTest {
           name = "lib"                  | name = "lip"            | demo 1.0 needs lib==2.0, which the lock has no files of
           build-deps = "binary"         | build-deps = "source"   | has no package to be built from
           """)
-  void aLockThatDoesNotMatchIsRefusedInOneLine(String from, String to, String says) {
-    world.requirements(demo());
-    isFine(world.lock());
-    world.editLock(from.replace("\\n", "\n"), to == null ? "" : to.replace("\\n", "\n"));
+  void rejectsInvalidOrOutdatedLockFile(String oldText, String newText, String expectedMessage) {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    fixture.editLock(
+        oldText.replace("\\n", "\n"), newText == null ? "" : newText.replace("\\n", "\n"));
 
-    Result result = world.build();
+    Result result = fixture.build();
 
     assertThat(result.exitCode()).isIn(1, 2);
-    assertThat(result.err()).contains(says).doesNotContain("Exception");
+    assertThat(result.err()).contains(expectedMessage).doesNotContain("Exception");
     assertThat(result.err().lines().filter(line -> line.startsWith("error: "))).isNotEmpty();
-    assertThat(folder.resolve("wheels").resolve(DEMO)).doesNotExist();
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
   @Test
-  void aLockThatIsCutShortIsRefusedInOneLineWhereverItIsCut() {
-    world.requirements(demo());
-    isFine(world.lock());
-    String whole = world.lockText();
-    for (int end = 0; end < whole.length() - 2; end += 97) {
-      Path _ = world.file("requirements.build.toml", whole.substring(0, end));
+  void rejectsTruncatedLockFileWithOneLineError() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    String originalLock = fixture.readLockFile();
+    for (int end = 0; end < originalLock.length() - 2; end += 97) {
+      Path _ = fixture.writeFile("requirements.build.toml", originalLock.substring(0, end));
 
-      Result result = world.build();
+      Result result = fixture.build();
 
       assertThat(result.exitCode()).as("cut at %d", end).isIn(1, 2);
       assertThat(result.err()).as("cut at %d", end).startsWith("error: ").hasLineCount(1);
@@ -207,329 +212,343 @@ final class LockCommandTest {
   }
 
   @Test
-  void aBuildRequirementWithAnotherHashIsRefused() {
-    world.requirements(demo());
-    isFine(world.lock());
-    String lock = world.lockText();
-    int tool = lock.indexOf("name = \"tool-1.0");
-    int hash = lock.indexOf("sha256 = \"", tool) + 10;
+  void rejectsBuildRequirementWithWrongHash() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    String lock = fixture.readLockFile();
+    int toolOffset = lock.indexOf("name = \"tool-1.0");
+    int hashOffset = lock.indexOf("sha256 = \"", toolOffset) + 10;
     Path _ =
-        world.file(
+        fixture.writeFile(
             "requirements.build.toml",
-            lock.substring(0, hash) + "00000000" + lock.substring(hash + 8));
+            lock.substring(0, hashOffset) + "00000000" + lock.substring(hashOffset + 8));
 
-    Result result = world.buildWithStore("another");
+    Result result = fixture.buildWithCache("another");
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err()).contains("tool-1.0-py3-none-any.whl: hash mismatch");
-    assertThat(folder.resolve("wheels").resolve(DEMO)).doesNotExist();
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
   @Test
-  void whatDidNotChangeIsKeptAndWhatIsNewIsAdded() {
-    Path demo = demo();
-    world.requirements(demo);
-    isFine(world.lock());
-    String first = world.lockText();
-    assertThat(world.lock("-q").exitCode()).isZero();
-    assertThat(world.lockText()).isEqualTo(first);
+  void keepsExistingLockEntriesWhenAddingRequirement() {
+    Path demoSdist = publishDemoSdist();
+    fixture.writeRequirements(demoSdist);
+    assertSucceeds(fixture.lock());
+    String originalLock = fixture.readLockFile();
+    assertThat(fixture.lock("-q").exitCode()).isZero();
+    assertThat(fixture.readLockFile()).isEqualTo(originalLock);
 
-    world.requirements(demo, world.sdist("more", "3.0", "tool"));
-    assertThat(world.build().err()).contains("more==3.0 is not locked");
-    isFine(world.lock());
+    fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
+    assertThat(fixture.build().err()).contains("more==3.0 is not locked");
+    assertSucceeds(fixture.lock());
 
-    assertThat(world.lockText().lines()).containsAll(first.lines().toList());
-    isFine(world.build());
-    world.requirements(demo);
-    assertThat(world.build().err()).contains("more 3.0 is locked, and no line asks for it");
+    assertThat(fixture.readLockFile().lines()).containsAll(originalLock.lines().toList());
+    assertSucceeds(fixture.build());
+    fixture.writeRequirements(demoSdist);
+    assertThat(fixture.build().err()).contains("more 3.0 is locked, and no line asks for it");
   }
 
   @Test
-  void upgradeRenewsWhatItNames() {
-    Path demo = demo();
-    world.requirements(demo, world.sdist("more", "3.0", "tool"));
-    isFine(world.lock());
-    assertThat(world.lockText()).contains("tool==1.0").doesNotContain("tool==1.5", "lib==2.5");
-    world.wheel("lib", "2.5");
-    isFine(world.lock());
-    assertThat(world.lockText()).doesNotContain("lib==2.5");
+  void upgradesLockedBuildToolsOnlyWithUpgradeOption() {
+    Path demoSdist = publishDemoSdist();
+    fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile())
+        .contains("tool==1.0")
+        .doesNotContain("tool==1.5", "lib==2.5");
+    fixture.publishWheel("lib", "2.5");
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).doesNotContain("lib==2.5");
 
-    isFine(world.lock("--upgrade", "lib"));
+    assertSucceeds(fixture.lock("--upgrade", "lib"));
 
-    assertThat(world.lockText()).contains("lib==2.5").doesNotContain("lib==2.0");
-    world.wheel("tool", "1.5");
-    isFine(world.run("lock", "--upgrade", folder.resolve("requirements.txt").toString()));
-    assertThat(world.lockText()).contains("tool==1.5").doesNotContain("tool==1.0");
-    isFine(world.build());
+    assertThat(fixture.readLockFile()).contains("lib==2.5").doesNotContain("lib==2.0");
+    fixture.publishWheel("tool", "1.5");
+    assertSucceeds(
+        fixture.run("lock", "--upgrade", tempDir.resolve("requirements.txt").toString()));
+    assertThat(fixture.readLockFile()).contains("tool==1.5").doesNotContain("tool==1.0");
+    assertSucceeds(fixture.build());
   }
 
   @Test
-  void theWholeChainIsBuiltFromSourceWithTheSameBytes() {
-    world.requirements(demo());
-    isFine(world.build());
-    String hash = world.hash(DEMO);
-    Result without = world.lock("--build-deps=source");
-    assertThat(without.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(without.err())
+  void producesIdenticalWheelWithToolsBuiltFromSource() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.build());
+    String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
+    Result missingSdistResult = fixture.lock("--build-deps=source");
+    assertThat(missingSdistResult.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(missingSdistResult.err())
         .contains("source distribution of lib 2.0: not found")
         .contains("--allow-binary tool");
-    assertThat(folder.resolve("requirements.build.toml")).doesNotExist();
-    world.sdist("tool", "1.0", "lib");
-    isFine(world.lock("--build-deps=source", "--allow-binary", "lib"));
-    Result allowed = world.build("--build-deps=source");
-    isFine(allowed);
-    assertThat(allowed.err()).contains("build tools built from source: 1", "lib 2.0 (allowed)");
-    world.sdist("lib", "2.0");
+    assertThat(tempDir.resolve("requirements.build.toml")).doesNotExist();
+    fixture.publishSdist("tool", "1.0", "lib");
+    assertSucceeds(fixture.lock("--build-deps=source", "--allow-binary", "lib"));
+    Result allowBinaryResult = fixture.build("--build-deps=source");
+    assertSucceeds(allowBinaryResult);
+    assertThat(allowBinaryResult.err())
+        .contains("build tools built from source: 1", "lib 2.0 (allowed)");
+    fixture.publishSdist("lib", "2.0");
 
-    isFine(world.lock("--build-deps=source", "--upgrade"));
-    Result built = world.buildWithStore("another", "--build-deps=source");
+    assertSucceeds(fixture.lock("--build-deps=source", "--upgrade"));
+    Result buildResult = fixture.buildWithCache("another", "--build-deps=source");
 
-    isFine(built);
-    assertThat(built.err()).contains("build tools built from source: 2; taken as wheels: none");
-    assertThat(world.hash(DEMO)).isEqualTo(hash);
-    assertThat(world.record(DEMO)).contains("\"from\" : \"source\"").doesNotContain("\"index\"");
-    assertThat(Stream.of(folder.resolve("wheels").toFile().list()))
+    assertSucceeds(buildResult);
+    assertThat(buildResult.err())
+        .contains("build tools built from source: 2; taken as wheels: none");
+    assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL))
+        .contains("\"from\" : \"source\"")
+        .doesNotContain("\"index\"");
+    assertThat(Stream.of(tempDir.resolve("wheels").toFile().list()))
         .noneMatch(name -> name.startsWith("tool") || name.startsWith("lib"));
-    isFine(world.buildWithStore("another"));
+    assertSucceeds(fixture.buildWithCache("another"));
   }
 
   @Test
-  void aLockOfTheChainKeepsBeingOne() {
-    world.requirements(demo());
-    world.sdist("tool", "1.0");
-    world.sdist("lib", "2.0");
-    isFine(world.lock("--build-deps=source"));
-    String first = world.lockText();
+  void preservesBuildDepsOptionWhenRelocking() {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0");
+    fixture.publishSdist("lib", "2.0");
+    assertSucceeds(fixture.lock("--build-deps=source"));
+    String originalLock = fixture.readLockFile();
 
-    isFine(world.lock());
-    assertThat(world.lockText()).isEqualTo(first).contains("build-deps = \"source\"");
-    isFine(world.lock("--build-deps=binary"));
-    assertThat(world.lockText()).contains("build-deps = \"binary\"");
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).isEqualTo(originalLock).contains("build-deps = \"source\"");
+    assertSucceeds(fixture.lock("--build-deps=binary"));
+    assertThat(fixture.readLockFile()).contains("build-deps = \"binary\"");
   }
 
   @Test
-  void aWheelThatWasAddedAfterTheDateIsLockedButNotInstalled() {
-    world.requirements(demo());
-    isFine(world.build());
-    world.wheel("tool-1.0-9-py3-none-any.whl", "tool", "1.0", "2024-04-01T00:00:00Z");
+  void doesNotInstallToolWheelUploadedAfterCutoffDate() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.build());
+    fixture.publishWheel("tool-1.0-9-py3-none-any.whl", "tool", "1.0", "2024-04-01T00:00:00Z");
 
-    isFine(world.lock());
-    isFine(world.buildWithStore("another"));
+    assertSucceeds(fixture.lock());
+    assertSucceeds(fixture.buildWithCache("another"));
 
-    assertThat(world.lockText()).contains("tool-1.0-9-py3-none-any.whl");
-    assertThat(world.record(DEMO))
+    assertThat(fixture.readLockFile()).contains("tool-1.0-9-py3-none-any.whl");
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL))
         .contains("\"filename\" : \"tool-1.0-py3-none-any.whl\"")
         .doesNotContain("tool-1.0-9");
   }
 
   @Test
-  void everyAlgorithmOfTheRequirementsIsLocked() {
-    Path demo = demo();
-    world.requirements(demo);
-    String sha512 = BuildLockFixture.sha512(demo);
-    Path _ = world.file("requirements.txt", "demo==1.0 --hash=sha512:" + sha512 + "\n");
+  void copiesSha512HashFromRequirementsToLockFile() {
+    Path demoSdist = publishDemoSdist();
+    fixture.writeRequirements(demoSdist);
+    String sha512 = BuildLockFixture.sha512(demoSdist);
+    Path _ = fixture.writeFile("requirements.txt", "demo==1.0 --hash=sha512:" + sha512 + "\n");
 
-    isFine(world.lock());
-    isFine(world.build());
+    assertSucceeds(fixture.lock());
+    assertSucceeds(fixture.build());
 
-    assertThat(world.lockText()).contains("sha512 = \"" + sha512 + "\"");
+    assertThat(fixture.readLockFile()).contains("sha512 = \"" + sha512 + "\"");
   }
 
   @Test
-  void anSdistOfABundleMustHaveTheHashOfTheRequirementsWhateverItsLockSays() throws Exception {
-    Path demo = demo();
-    String good = BuildLockFixture.sha512(demo);
-    world.requirements(demo);
-    Path evil = world.sdist(new SdistBuilder("demo", "1.0").file("evil", "1"), "demo", "1.0");
-    world.requirements(evil);
-    isFine(world.lock());
-    world.editLock(
-        "sha256 = \"" + BuildLockFixture.sha256(evil) + "\"",
-        "sha256 = \"" + BuildLockFixture.sha256(evil) + "\", sha512 = \"" + good + "\"");
-    Path bundle = folder.resolve("bundle.tar");
-    isFine(bundle(bundle));
-    Files.delete(folder.resolve("requirements.build.toml"));
-    Path _ = world.file("requirements.txt", "demo==1.0 --hash=sha512:" + good + "\n");
+  void rejectsBundledSdistWhoseHashDiffersFromRequirements() throws Exception {
+    Path demoSdist = publishDemoSdist();
+    String originalHash = BuildLockFixture.sha512(demoSdist);
+    fixture.writeRequirements(demoSdist);
+    Path tamperedSdist =
+        fixture.publishSdist(new SdistBuilder("demo", "1.0").file("evil", "1"), "demo", "1.0");
+    fixture.writeRequirements(tamperedSdist);
+    assertSucceeds(fixture.lock());
+    fixture.editLock(
+        "sha256 = \"" + BuildLockFixture.sha256(tamperedSdist) + "\"",
+        "sha256 = \""
+            + BuildLockFixture.sha256(tamperedSdist)
+            + "\", sha512 = \""
+            + originalHash
+            + "\"");
+    Path bundle = tempDir.resolve("bundle.tar");
+    assertSucceeds(bundle(bundle));
+    Files.delete(tempDir.resolve("requirements.build.toml"));
+    Path _ =
+        fixture.writeFile("requirements.txt", "demo==1.0 --hash=sha512:" + originalHash + "\n");
 
-    Result result = world.buildWithStore("another", "--bundle", bundle.toString());
+    Result result = fixture.buildWithCache("another", "--bundle", bundle.toString());
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err()).contains("demo-1.0.tar.gz: hash mismatch");
-    assertThat(folder.resolve("wheels").resolve(DEMO)).doesNotExist();
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
   @Test
-  void whatIsNamedWithoutAHashIsComparedByWhatItIs() {
-    Path demo = world.sdist("demo", "1.0");
-    Path _ = world.file("requirements.txt", demo + "\n");
-    isFine(world.lock("--no-hash"));
-    isFine(world.build("--no-hash"));
-    world.sdist(new SdistBuilder("demo", "1.0").file("more", "1"), "demo", "1.0");
-    assertThat(world.build("--no-hash").err())
+  void detectsChangedSdistForRequirementWithoutHash() {
+    Path demoSdist = fixture.publishSdist("demo", "1.0");
+    Path _ = fixture.writeFile("requirements.txt", demoSdist + "\n");
+    assertSucceeds(fixture.lock("--no-hash"));
+    assertSucceeds(fixture.build("--no-hash"));
+    fixture.publishSdist(new SdistBuilder("demo", "1.0").file("more", "1"), "demo", "1.0");
+    assertThat(fixture.build("--no-hash").err())
         .contains("demo 1.0 is locked with another sdist than the requirements name");
     Path _ =
-        world.file(
-            "requirements.txt", "demo @ " + world.index.url("/files/demo-1.0.tar.gz") + "\n");
-    isFine(world.lock("--no-hash"));
-    isFine(world.build("--no-hash"));
+        fixture.writeFile(
+            "requirements.txt", "demo @ " + fixture.index.url("/files/demo-1.0.tar.gz") + "\n");
+    assertSucceeds(fixture.lock("--no-hash"));
+    assertSucceeds(fixture.build("--no-hash"));
     Path _ =
-        world.file(
-            "requirements.txt", "demo @ " + world.index.url("/other/demo-1.0.tar.gz") + "\n");
-    assertThat(world.build("--no-hash").err()).contains("is locked with another sdist");
+        fixture.writeFile(
+            "requirements.txt", "demo @ " + fixture.index.url("/other/demo-1.0.tar.gz") + "\n");
+    assertThat(fixture.build("--no-hash").err()).contains("is locked with another sdist");
   }
 
   @Test
-  void aFileWhoseHashMovedIsNotLockedAgainUnseen() {
-    Path demo = demo();
-    world.requirements(demo);
-    isFine(world.lock());
-    String first = world.lockText();
-    world.editLock(
-        BuildLockFixture.sha256(folder.resolve("offered/tool-1.0-py3-none-any.whl")),
+  void requiresUpgradeOptionToChangeLockedHash() {
+    Path demoSdist = publishDemoSdist();
+    fixture.writeRequirements(demoSdist);
+    assertSucceeds(fixture.lock());
+    String originalLock = fixture.readLockFile();
+    fixture.editLock(
+        BuildLockFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl")),
         "ab".repeat(32));
-    String edited = world.lockText();
-    world.requirements(demo, world.sdist("more", "3.0", "tool"));
+    String editedLock = fixture.readLockFile();
+    fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
 
-    Result result = world.lock();
+    Result result = fixture.lock();
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err())
         .contains("tool-1.0-py3-none-any.whl: hash mismatch: expected sha256:abab");
-    assertThat(world.lockText()).isEqualTo(edited);
-    isFine(world.lock("--upgrade"));
-    assertThat(world.lockText().lines()).containsAll(first.lines().toList());
+    assertThat(fixture.readLockFile()).isEqualTo(editedLock);
+    assertSucceeds(fixture.lock("--upgrade"));
+    assertThat(fixture.readLockFile().lines()).containsAll(originalLock.lines().toList());
   }
 
   @Test
-  void aDamagedLockIsMadeAnewByTheCommandThatItsMessageNames() {
-    world.requirements(demo());
-    isFine(world.lock());
-    String whole = world.lockText();
-    Path _ = world.file("requirements.build.toml", "<<<<<<< ours\n" + whole);
-    assertThat(world.lock().err())
+  void regeneratesCorruptLockFileWithUpgradeOption() {
+    fixture.writeRequirements(publishDemoSdist());
+    assertSucceeds(fixture.lock());
+    String originalLock = fixture.readLockFile();
+    Path _ = fixture.writeFile("requirements.build.toml", "<<<<<<< ours\n" + originalLock);
+    assertThat(fixture.lock().err())
         .contains("create the lock file again with asaman lock --upgrade");
 
-    isFine(world.lock("--upgrade"));
+    assertSucceeds(fixture.lock("--upgrade"));
 
-    assertThat(world.lockText()).isEqualTo(whole);
+    assertThat(fixture.readLockFile()).isEqualTo(originalLock);
   }
 
   @Test
-  void aLockFromSourceStaysOneIfItIsMadeAnewAfterAMerge() {
-    world.requirements(demo());
-    world.sdist("tool", "1.0");
-    world.sdist("lib", "2.0");
-    isFine(world.lock("--build-deps=source"));
-    String locked = world.lockText();
-    world.editLock("lock-version", "<<<<<<< HEAD\nlock-version");
+  void preservesBuildDepsOptionAfterLockFileMergeConflict() {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0");
+    fixture.publishSdist("lib", "2.0");
+    assertSucceeds(fixture.lock("--build-deps=source"));
+    String originalLock = fixture.readLockFile();
+    fixture.editLock("lock-version", "<<<<<<< HEAD\nlock-version");
 
-    assertThat(world.lock().err()).contains("asaman lock --upgrade");
-    isFine(world.lock("--upgrade"));
-    assertThat(world.lockText()).isEqualTo(locked);
+    assertThat(fixture.lock().err()).contains("asaman lock --upgrade");
+    assertSucceeds(fixture.lock("--upgrade"));
+    assertThat(fixture.readLockFile()).isEqualTo(originalLock);
   }
 
   @Test
-  void aCycleIsNamedAndASeedBreaksIt() {
-    world.requirements(demo());
-    world.sdist("tool", "1.0", "lib");
-    world.sdist("lib", "2.0", "tool");
+  void breaksBuildDependencyCycleWithPrebuiltWheel() {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0", "lib");
+    fixture.publishSdist("lib", "2.0", "tool");
 
-    Result refused = world.lock("--build-deps=source");
+    Result cycleResult = fixture.lock("--build-deps=source");
 
-    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.err()).contains("lib 2.0 and tool 1.0 need each other to be built");
-    isFine(world.lock("--build-deps=source", "--seed", "tool"));
-    assertThat(world.lockText()).containsOnlyOnce("binary = \"seed\"");
-    Result built = world.build("--build-deps=source");
-    isFine(built);
-    assertThat(built.err()).contains("as wheels: tool 1.0 (seed)");
-    String locked = world.lockText();
-    isFine(world.lock());
-    assertThat(world.lockText()).as("a seed stays one").isEqualTo(locked);
-    assertThat(world.record(DEMO)).doesNotContain("\"seed\"");
-    world.editLock("binary = \"seed\"\n", "");
-    assertThat(world.build("--build-deps=source").err())
+    assertThat(cycleResult.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(cycleResult.err()).contains("lib 2.0 and tool 1.0 need each other to be built");
+    assertSucceeds(fixture.lock("--build-deps=source", "--seed", "tool"));
+    assertThat(fixture.readLockFile()).containsOnlyOnce("binary = \"seed\"");
+    Result buildResult = fixture.build("--build-deps=source");
+    assertSucceeds(buildResult);
+    assertThat(buildResult.err()).contains("as wheels: tool 1.0 (seed)");
+    String originalLock = fixture.readLockFile();
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).as("a seed stays one").isEqualTo(originalLock);
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL)).doesNotContain("\"seed\"");
+    fixture.editLock("binary = \"seed\"\n", "");
+    assertThat(fixture.build("--build-deps=source").err())
         .contains("need each other to be built, and no seed breaks the cycle");
   }
 
   @Test
-  void whatNeedsABuildRequirementThatFailsIsNotBuiltAndSaysWhy() {
-    Path good = world.sdist("good", "1.0");
-    world.requirements(demo(), good);
-    world.sdist(
+  void skipsPackageWhoseBuildRequirementFailsToBuild() {
+    Path validSdist = fixture.publishSdist("good", "1.0");
+    fixture.writeRequirements(publishDemoSdist(), validSdist);
+    fixture.publishSdist(
         new SdistBuilder("tool", "1.0").backend("raise SystemExit('no way')"), "tool", "1.0");
-    world.sdist("lib", "2.0");
-    Result lock = world.lock("--build-deps=source");
-    assertThat(lock.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(lock.err())
+    fixture.publishSdist("lib", "2.0");
+    Result lockResult = fixture.lock("--build-deps=source");
+    assertThat(lockResult.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(lockResult.err())
         .contains("tool 1.0: the build failed", "other packages need it to build");
-    world.sdist(
+    fixture.publishSdist(
         new SdistBuilder("tool", "1.0")
             .backend("build_wheel = lambda *a, **k: exec('raise SystemExit(3)')"),
         "tool",
         "1.0");
-    isFine(world.lock("--build-deps=source"));
+    assertSucceeds(fixture.lock("--build-deps=source"));
 
-    Result built = world.build("--build-deps=source");
+    Result buildResult = fixture.build("--build-deps=source");
 
-    assertThat(built.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(built.err())
+    assertThat(buildResult.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(buildResult.err())
         .contains("tool 1.0: the build failed (exit code 3)")
         .contains("demo 1.0: was not built, because it needs tool 1.0");
-    assertThat(folder.resolve("wheels").resolve("good-1.0-py3-none-any.whl")).exists();
-    assertThat(folder.resolve("wheels").resolve(DEMO)).doesNotExist();
+    assertThat(tempDir.resolve("wheels").resolve("good-1.0-py3-none-any.whl")).exists();
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
   @Test
-  void graphAndWhyTellWhoNeedsWhom() {
-    world.requirements(demo());
-    world.sdist("tool", "1.0", "lib");
-    world.sdist("lib", "2.0");
-    assertThat(world.lock("--graph").err()).contains("not found; make it with asaman lock");
-    isFine(world.lock("--build-deps=source"));
+  void printsBuildDependencyGraphAndReverseDependencies() {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0", "lib");
+    fixture.publishSdist("lib", "2.0");
+    assertThat(fixture.lock("--graph").err()).contains("not found; make it with asaman lock");
+    assertSucceeds(fixture.lock("--build-deps=source"));
 
-    assertThat(world.lock("--graph").out())
+    assertThat(fixture.lock("--graph").out())
         .isEqualTo("demo 1.0 (requested)\n  lib 2.0\n  tool 1.0\n    lib 2.0\n");
-    assertThat(world.lock("--graph=dot").out())
+    assertThat(fixture.lock("--graph=dot").out())
         .startsWith("digraph build {")
         .contains("\"demo==1.0\" -> \"tool==1.0\";", "\"tool==1.0\" -> \"lib==2.0\";");
-    assertThat(world.lock("--graph=json").out())
+    assertThat(fixture.lock("--graph=json").out())
         .contains("asaman/lock-graph/1", "\"from\" : \"source\"", "\"to\" : \"lib==2.0\"");
-    assertThat(world.lock("--why", "LIB").out())
+    assertThat(fixture.lock("--why", "LIB").out())
         .isEqualTo("lib 2.0\n  demo 1.0 (requested)\n  tool 1.0\n    demo 1.0 (requested)\n");
-    assertThat(world.lock("--why", "nobody").err()).contains("nobody: not found in ");
+    assertThat(fixture.lock("--why", "nobody").err()).contains("nobody: not found in ");
   }
 
   @Test
-  void aBundleBuildsWithoutAnyNetwork() throws Exception {
-    world.requirements(demo());
-    world.sdist("tool", "1.0", "lib");
-    world.sdist("lib", "2.0");
-    isFine(world.build());
-    String hash = world.hash(DEMO);
-    isFine(world.lock("--build-deps=source"));
-    Path bundle = folder.resolve("bundle.tar");
-    isFine(bundle(bundle));
-    byte[] first = Files.readAllBytes(bundle);
-    isFine(bundle(bundle));
-    assertThat(Files.readAllBytes(bundle)).isEqualTo(first);
-    world.index.close();
+  void buildsFromBundleWithoutNetwork() throws Exception {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0", "lib");
+    fixture.publishSdist("lib", "2.0");
+    assertSucceeds(fixture.build());
+    String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
+    assertSucceeds(fixture.lock("--build-deps=source"));
+    Path bundle = tempDir.resolve("bundle.tar");
+    assertSucceeds(bundle(bundle));
+    byte[] firstBundleBytes = Files.readAllBytes(bundle);
+    assertSucceeds(bundle(bundle));
+    assertThat(Files.readAllBytes(bundle)).isEqualTo(firstBundleBytes);
+    fixture.index.close();
 
-    isFine(world.buildWithStore("another", "--bundle", bundle.toString()));
-    assertThat(world.hash(DEMO)).isEqualTo(hash);
-    isFine(world.buildWithStore("third", "--bundle", bundle.toString(), "--build-deps=source"));
-    assertThat(world.hash(DEMO)).isEqualTo(hash);
-    Files.delete(folder.resolve("requirements.build.toml"));
-    isFine(world.buildWithStore("fourth", "--bundle", bundle.toString()));
+    assertSucceeds(fixture.buildWithCache("another", "--bundle", bundle.toString()));
+    assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
+    assertSucceeds(
+        fixture.buildWithCache("third", "--bundle", bundle.toString(), "--build-deps=source"));
+    assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
+    Files.delete(tempDir.resolve("requirements.build.toml"));
+    assertSucceeds(fixture.buildWithCache("fourth", "--bundle", bundle.toString()));
   }
 
   private Result bundle(Path bundle, String... options) {
-    return world.run(
+    return fixture.run(
         Stream.concat(
                 Stream.of(
                     "bundle",
                     "-r",
-                    folder.resolve("requirements.txt").toString(),
+                    tempDir.resolve("requirements.txt").toString(),
                     "-o",
                     bundle.toString()),
                 Stream.of(options))
@@ -537,22 +556,25 @@ final class LockCommandTest {
   }
 
   @Test
-  void aBundleThatLacksSomethingOrIsNoneIsRefusedInOneLine() throws Exception {
-    world.requirements(demo());
-    world.sdist("tool", "1.0");
-    world.sdist("lib", "2.0");
-    Path bundle = folder.resolve("bundle.tar");
+  void rejectsIncompleteOrTruncatedBundle() throws Exception {
+    fixture.writeRequirements(publishDemoSdist());
+    fixture.publishSdist("tool", "1.0");
+    fixture.publishSdist("lib", "2.0");
+    Path bundle = tempDir.resolve("bundle.tar");
     assertThat(bundle(bundle).err()).contains("asaman bundle needs it");
-    isFine(world.lock("--build-deps=source"));
-    isFine(bundle(bundle, "--build-deps=source"));
-    assertThat(world.buildWithStore("another", "--bundle", bundle.toString()).err())
+    assertSucceeds(fixture.lock("--build-deps=source"));
+    assertSucceeds(bundle(bundle, "--build-deps=source"));
+    assertThat(fixture.buildWithCache("another", "--bundle", bundle.toString()).err())
         .contains("-py3-none-any.whl: not found in " + bundle);
-    byte[] whole = Files.readAllBytes(bundle);
-    for (int length : new int[] {0, 100, 3000, whole.length / 2}) {
-      Files.write(bundle, java.util.Arrays.copyOf(whole, length));
-      Result cut = world.buildWithStore("another", "--bundle", bundle.toString());
-      assertThat(cut.exitCode()).as("cut to %d", length).isEqualTo(ExitCode.FAILED);
-      assertThat(cut.err()).startsWith("error: " + bundle).hasLineCount(1);
+    byte[] bundleBytes = Files.readAllBytes(bundle);
+    for (int length : new int[] {0, 100, 3000, bundleBytes.length / 2}) {
+      Files.write(bundle, java.util.Arrays.copyOf(bundleBytes, length));
+      Result truncatedBundleResult =
+          fixture.buildWithCache("another", "--bundle", bundle.toString());
+      assertThat(truncatedBundleResult.exitCode())
+          .as("cut to %d", length)
+          .isEqualTo(ExitCode.FAILED);
+      assertThat(truncatedBundleResult.err()).startsWith("error: " + bundle).hasLineCount(1);
     }
   }
 }

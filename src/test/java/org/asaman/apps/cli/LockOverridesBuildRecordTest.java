@@ -1,11 +1,11 @@
 package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.DEMO_BUILD_RECORD;
 import static org.asaman.apps.cli.UntrustedBuilderFixture.JSON;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.LOCK;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.RECORD;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.fails;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.passes;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.LOCK_FILE;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.assertFails;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.assertPasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.asaman.apps.cli.UntrustedBuilderFixture.Delivery;
+import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,191 +24,207 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The user's files decide what a wheel is rebuilt from, whatever its record says.
 final class LockOverridesBuildRecordTest {
-  private static final String PATCH = "[tool.asaman.packages.demo]\npatches = ['fix.patch']\n";
+  private static final String PATCH_SETTINGS =
+      "[tool.asaman.packages.demo]\npatches = ['fix.patch']\n";
 
-  @TempDir Path folder;
-  private UntrustedBuilderFixture world;
+  @TempDir Path tempDir;
+  private UntrustedBuilderFixture fixture;
 
   @BeforeEach
-  void open() throws IOException {
-    world = new UntrustedBuilderFixture(folder);
+  void setUp() throws IOException {
+    fixture = new UntrustedBuilderFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   @Test
-  void aWheelWithSettingsMatchesWithAndWithoutALock() throws IOException {
+  void verifiesWheelWithCustomSettingsWithOrWithoutLock() throws IOException {
     String settings =
-        PATCH
+        PATCH_SETTINGS
             + "environment = { MODE = 'small' }\nextra-build-requires = ['optional']\n[tool.uv]\nconfig-settings = { a = 'b' }\n";
-    Delivery built = world.builtWith(settings);
-    world.files.file("pyproject.toml", settings);
-    world.deliver(built);
-    passes(world.verify("--strict"), "versions of tools from the build record");
-    world.files.file(LOCK, built.lock());
-    passes(world.verify("--strict"), "inputs of 1 wheel: from your lock");
-    passes(world.generate());
+    BuildArtifacts build = fixture.buildWithSettings(settings);
+    fixture.buildFixture.writeFile("pyproject.toml", settings);
+    fixture.copyIntoProject(build);
+    assertPasses(fixture.verify("--strict"), "versions of tools from the build record");
+    fixture.buildFixture.writeFile(LOCK_FILE, build.lock());
+    assertPasses(fixture.verify("--strict"), "inputs of 1 wheel: from your lock");
+    assertPasses(fixture.generate());
   }
 
   @Test
-  void eachInputThatDiffersIsNamedAndNobodyCanAllowIt() throws IOException {
-    world.files.file(
+  void failsOnMismatchedBuildInputsDespiteAllowEntry() throws IOException {
+    fixture.buildFixture.writeFile(
         "pyproject.toml",
         "[tool.asaman.verify]\nallow = [{ package = 'demo==1.0', result = 'differs', reason = 'published' }]\n");
-    passes(world.files.lock());
-    Delivery other =
-        world.builtWith(
-            PATCH
+    assertPasses(fixture.buildFixture.lock());
+    BuildArtifacts mismatchedBuild =
+        fixture.buildWithSettings(
+            PATCH_SETTINGS
                 + "environment = { MODE = 'small' }\nextra-build-requires = ['helper', 'tool<2']");
-    world.deliver(other);
-    String[] inputs = {
+    fixture.copyIntoProject(mismatchedBuild);
+    String[] expectedMessages = {
       "build tool helper 2.0 is only in the record",
       "build tool tool is 1.0 in the record, not 2.0",
       "patch fix.patch",
       "variable MODE small"
     };
-    fails(world.verify(), inputs);
-    fails(world.generate(), inputs);
-    fails(world.verify("--accept", "--reason", "none"), "cannot accept demo 1.0");
+    assertFails(fixture.verify(), expectedMessages);
+    assertFails(fixture.generate(), expectedMessages);
+    assertFails(fixture.verify("--accept", "--reason", "none"), "cannot accept demo 1.0");
 
-    world.deliver(
-        other.wheel(), other.record().set("inputs", world.builtWith("").record().path("inputs")));
-    fails(world.verify(), "differs", "demo.py");
+    fixture.copyIntoProject(
+        mismatchedBuild.wheel(),
+        mismatchedBuild
+            .record()
+            .set("inputs", fixture.buildWithSettings("").record().path("inputs")));
+    assertFails(fixture.verify(), "differs", "demo.py");
   }
 
   @Test
-  void aWheelFromBeforeAPatchIsOutOfDateUntilItIsRebuilt() throws IOException {
-    passes(world.files.lock());
-    passes(world.files.build());
-    passes(world.generate());
-    world.files.file("pyproject.toml", PATCH);
-    passes(world.files.lock());
-    fails(world.generate("--check"), "demo-1.0", "patch fix.patch", "run asaman build");
-    passes(world.files.build());
-    passes(world.generate());
-    Files.delete(world.path(RECORD));
-    passes(world.generate("--check"));
+  void reportsWheelAsOutdatedAfterPatchIsAdded() throws IOException {
+    assertPasses(fixture.buildFixture.lock());
+    assertPasses(fixture.buildFixture.build());
+    assertPasses(fixture.generate());
+    fixture.buildFixture.writeFile("pyproject.toml", PATCH_SETTINGS);
+    assertPasses(fixture.buildFixture.lock());
+    assertFails(fixture.generate("--check"), "demo-1.0", "patch fix.patch", "run asaman build");
+    assertPasses(fixture.buildFixture.build());
+    assertPasses(fixture.generate());
+    Files.delete(fixture.resolve(DEMO_BUILD_RECORD));
+    assertPasses(fixture.generate("--check"));
   }
 
   @Test
-  void withoutALockARecordChoosesOnlyWhatTheSourceAndTheSettingsAllow() throws IOException {
-    world.deliver(world.builtWithTools("tool", "lib", "helper"));
-    fails(world.verify(), "leads to the build tool helper 2.0");
-    world.deliver(world.builtWithTools("tool==0.5", "lib"));
-    fails(world.verify(), "do not meet tool>=1");
-    world.deliver(world.builtWithTools("tool==1.0", "lib"));
-    passes(world.verify());
-    world.files.file("pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool>=2']\n");
-    fails(world.verify(), "do not meet tool>=2");
+  void checksRecordedToolsAgainstRequirementsWithoutLockFile() throws IOException {
+    fixture.copyIntoProject(fixture.buildWithTools("tool", "lib", "helper"));
+    assertFails(fixture.verify(), "leads to the build tool helper 2.0");
+    fixture.copyIntoProject(fixture.buildWithTools("tool==0.5", "lib"));
+    assertFails(fixture.verify(), "do not meet tool>=1");
+    fixture.copyIntoProject(fixture.buildWithTools("tool==1.0", "lib"));
+    assertPasses(fixture.verify());
+    fixture.buildFixture.writeFile(
+        "pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool>=2']\n");
+    assertFails(fixture.verify(), "do not meet tool>=2");
   }
 
   @Test
-  void aWheelThatTheLockLacksIsNamed() throws IOException {
-    world.deliver(world.builtWith(""));
-    world.files.requirements(world.files.sdist("other", "1.0"));
-    passes(world.files.lock());
-    passes(world.files.build());
-    passes(
-        world.verify(),
+  void reportsWheelMissingFromLockFile() throws IOException {
+    fixture.copyIntoProject(fixture.buildWithSettings(""));
+    fixture.buildFixture.writeRequirements(fixture.buildFixture.publishSdist("other", "1.0"));
+    assertPasses(fixture.buildFixture.lock());
+    assertPasses(fixture.buildFixture.build());
+    assertPasses(
+        fixture.verify(),
         "not in your lock, so compared only with its source on your index: demo 1.0");
   }
 
   @Test
-  void aWheelCannotShedItsRecordOrBringItsOwnSettings() throws IOException {
-    world.files.requirements(world.sdist, world.files.sdist("other", "1.0"));
-    passes(world.files.lock());
-    passes(world.files.build());
-    Delivery patched = world.builtWith(PATCH);
-    world.deliver(patched);
-    for (String name : List.of("pyproject.toml", "fix.patch", "requirements.txt", LOCK)) {
-      Files.copy(patched.wheel().resolveSibling("../" + name), world.path("wheels/" + name));
+  void rejectsPatchedWheelDespitePlantedSettingsOrDeletedRecord() throws IOException {
+    fixture.buildFixture.writeRequirements(
+        fixture.sdist, fixture.buildFixture.publishSdist("other", "1.0"));
+    assertPasses(fixture.buildFixture.lock());
+    assertPasses(fixture.buildFixture.build());
+    BuildArtifacts patchedBuild = fixture.buildWithSettings(PATCH_SETTINGS);
+    fixture.copyIntoProject(patchedBuild);
+    for (String name : List.of("pyproject.toml", "fix.patch", "requirements.txt", LOCK_FILE)) {
+      Files.copy(
+          patchedBuild.wheel().resolveSibling("../" + name), fixture.resolve("wheels/" + name));
     }
 
-    fails(world.verify(), "patch fix.patch");
-    Files.delete(world.path(RECORD));
-    fails(world.verify(), "has no build record, and");
-    world.files.file("wheels/pyvenv.cfg", "home = /usr/bin\n");
-    assertThat(world.verify().err())
+    assertFails(fixture.verify(), "patch fix.patch");
+    Files.delete(fixture.resolve(DEMO_BUILD_RECORD));
+    assertFails(fixture.verify(), "has no build record, and");
+    fixture.buildFixture.writeFile("wheels/pyvenv.cfg", "home = /usr/bin\n");
+    assertThat(fixture.verify().err())
         .contains("is both a folder of your wheels and a virtual environment");
   }
 
   @Test
-  void toolsFromSourceAreRebuiltAsTheLockSays() {
-    world.files.wheel("maker", "1.0");
-    world.files.sdist("maker", "1.0");
-    world.files.requirements(world.files.sdist("other", "1.0", "maker"));
-    passes(world.files.lock("--build-deps=source"));
-    passes(world.files.build("--build-deps=source"));
-    passes(world.verify(), "build tools built from source: 1");
+  void rebuildsToolsFromSourceWhenLockFileRequires() {
+    fixture.buildFixture.publishWheel("maker", "1.0");
+    fixture.buildFixture.publishSdist("maker", "1.0");
+    fixture.buildFixture.writeRequirements(
+        fixture.buildFixture.publishSdist("other", "1.0", "maker"));
+    assertPasses(fixture.buildFixture.lock("--build-deps=source"));
+    assertPasses(fixture.buildFixture.build("--build-deps=source"));
+    assertPasses(fixture.verify(), "build tools built from source: 1");
   }
 
   @Test
-  void evidenceHasTheInputsOfTheRebuildAndNotTheClaims() throws IOException {
-    Delivery built = world.builtWith("");
-    built.record().withArray("/inputs/toolchain").add("cc: marker");
-    built.record().withObject("/inputs/python").put("version", "3.marker");
-    world.deliver(built);
-    passes(
-        world.files.run(
-            "evidence", world.path("wheels").toString(), "-o", world.path("all.zip").toString()));
-    StringBuilder all = new StringBuilder();
-    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(world.path("all.zip").toFile())) {
+  void omitsForgedBuildRecordValuesFromAttestation() throws IOException {
+    BuildArtifacts build = fixture.buildWithSettings("");
+    build.record().withArray("/inputs/toolchain").add("cc: marker");
+    build.record().withObject("/inputs/python").put("version", "3.marker");
+    fixture.copyIntoProject(build);
+    assertPasses(
+        fixture.buildFixture.run(
+            "evidence",
+            fixture.resolve("wheels").toString(),
+            "-o",
+            fixture.resolve("all.zip").toString()));
+    StringBuilder archiveText = new StringBuilder();
+    try (java.util.zip.ZipFile zip =
+        new java.util.zip.ZipFile(fixture.resolve("all.zip").toFile())) {
       for (var entry : zip.stream().toList()) {
-        all.append(new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
+        archiveText.append(new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
       }
     }
-    assertThat(all).contains("internalParameters").doesNotContain("3.marker", "cc: marker");
+    assertThat(archiveText).contains("internalParameters").doesNotContain("3.marker", "cc: marker");
   }
 
   @Test
-  void aRecipeChoosesOnlyWhatTheSourceAllows() throws IOException {
-    Delivery honest = world.builtWith("");
-    String name = String.valueOf(honest.wheel().getFileName());
-    world.files.index.add(
+  void rejectsRebuildRecipeThatContradictsSdist() throws IOException {
+    BuildArtifacts cleanBuild = fixture.buildWithSettings("");
+    String name = String.valueOf(cleanBuild.wheel().getFileName());
+    fixture.buildFixture.index.add(
         "demo",
         name,
-        BuildLockFixture.bytes(honest.wheel()),
-        Map.of("upload-time", BuildLockFixture.UPLOADED));
-    passes(world.files.run("verify", "demo==1.0", "--recipes", folder.toString()));
-    Path file = world.path(name + ".recipe.json");
+        BuildLockFixture.readBytes(cleanBuild.wheel()),
+        Map.of("upload-time", BuildLockFixture.SDIST_UPLOAD_TIME));
+    assertPasses(fixture.buildFixture.run("verify", "demo==1.0", "--recipes", tempDir.toString()));
+    Path file = fixture.resolve(name + ".recipe.json");
     JsonNode recipe = JSON.readTree(file);
-    passes(world.files.run("verify", file.toString()));
+    assertPasses(fixture.buildFixture.run("verify", file.toString()));
 
     JsonNode tools =
-        world.builtWithTools("tool", "lib", "helper").record().at("/inputs/build-requirements");
-    Map<String, Consumer<ObjectNode>> changes =
+        fixture.buildWithTools("tool", "lib", "helper").record().at("/inputs/build-requirements");
+    Map<String, Consumer<ObjectNode>> editsByExpectedError =
         Map.of(
-            "leads to the build tool helper 2.0", changed -> changed.set("tools", tools),
-            "has no switch USE_CYTHON", changed -> changed.putArray("switches").add("USE_CYTHON"),
-            "runs setup.py", changed -> changed.put("front-end", "bdist_wheel"));
-    for (var change : changes.entrySet()) {
-      ObjectNode changed = (ObjectNode) recipe.deepCopy();
-      change.getValue().accept(changed);
-      fails(
-          world.files.run("verify", Files.writeString(file, changed.toString()).toString()),
+            "leads to the build tool helper 2.0", editedRecipe -> editedRecipe.set("tools", tools),
+            "has no switch USE_CYTHON",
+                editedRecipe -> editedRecipe.putArray("switches").add("USE_CYTHON"),
+            "runs setup.py", editedRecipe -> editedRecipe.put("front-end", "bdist_wheel"));
+    for (var change : editsByExpectedError.entrySet()) {
+      ObjectNode editedRecipe = (ObjectNode) recipe.deepCopy();
+      change.getValue().accept(editedRecipe);
+      assertFails(
+          fixture.buildFixture.run(
+              "verify", Files.writeString(file, editedRecipe.toString()).toString()),
           change.getKey());
     }
   }
 
   @Test
-  void aLockCannotDropTheUsersConstraint() throws IOException {
-    Delivery free = world.builtWith("");
-    world.deliver(free);
-    world.files.file(LOCK, free.lock());
-    world.files.file("pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool<2']\n");
-    fails(world.verify(), "build-constraint-dependencies tool<2");
+  void rejectsLockFileThatOmitsUserBuildConstraint() throws IOException {
+    BuildArtifacts unconstrainedBuild = fixture.buildWithSettings("");
+    fixture.copyIntoProject(unconstrainedBuild);
+    fixture.buildFixture.writeFile(LOCK_FILE, unconstrainedBuild.lock());
+    fixture.buildFixture.writeFile(
+        "pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool<2']\n");
+    assertFails(fixture.verify(), "build-constraint-dependencies tool<2");
   }
 
   @Test
-  void aRecordChoosesTheTimeUnlessASettingDoes() {
-    passes(world.files.build("--source-date-epoch", "1500000000"));
-    passes(
-        world.verify(), "only the build record asks for --source-date-epoch=1500000000: demo 1.0");
-    world.files.file("asaman.toml", "source-date-epoch = '1600000000'");
-    fails(world.verify(), "source-date-epoch is 1500000000 in the record, not 1600000000");
-    passes(world.generate());
+  void usesRecordedSourceDateEpochUnlessConfigured() {
+    assertPasses(fixture.buildFixture.build("--source-date-epoch", "1500000000"));
+    assertPasses(
+        fixture.verify(),
+        "only the build record asks for --source-date-epoch=1500000000: demo 1.0");
+    fixture.buildFixture.writeFile("asaman.toml", "source-date-epoch = '1600000000'");
+    assertFails(fixture.verify(), "source-date-epoch is 1500000000 in the record, not 1600000000");
+    assertPasses(fixture.generate());
   }
 }

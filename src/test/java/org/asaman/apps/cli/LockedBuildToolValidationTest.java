@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 
 import java.nio.file.Path;
 import org.asaman.testing.FakeIndex;
@@ -13,99 +13,106 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// asaman's lock cannot give a build another file of a build tool than the settings allow.
 final class LockedBuildToolValidationTest {
-  private static final String NO_BINARY = "echo 'no-binary-package = [\"tool\"]' > uv.toml";
+  private static final String SET_NO_BINARY_SCRIPT =
+      "echo 'no-binary-package = [\"tool\"]' > uv.toml";
 
-  @TempDir Path folder;
-  private SyncedProjectFixture world;
+  @TempDir Path tempDir;
+  private SyncedProjectFixture fixture;
 
   @BeforeEach
-  void open() throws Exception {
-    world = new SyncedProjectFixture(folder);
+  void setUp() throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// Commits the honest settings, and then takes the lock and the hashes that other settings give.
-  private void forge(String honest, String other) throws Exception {
-    world.shell(honest + "; rm " + VERIFIED);
-    ends(0, world.sync());
-    world.commit();
-    ends(0, world.verify());
-    world.syncWithOtherSettings("forged", other);
-    world.shell(
+  private void forgeLockFile(String settingsScript, String tamperScript) throws Exception {
+    fixture.runShell(settingsScript + "; rm " + VERIFIED_REQUIREMENTS);
+    assertExitCode(0, fixture.sync());
+    fixture.commit();
+    assertExitCode(0, fixture.verify());
+    fixture.createCopyWithOtherSettings("forged", tamperScript);
+    fixture.runShell(
         "rm wheels/*.whl*; ! cmp -s ../forged/%s %<s; cp ../forged/{%<s,%s} ."
-            .formatted(VERIFIED, LOCK));
+            .formatted(VERIFIED_REQUIREMENTS, LOCK_FILE));
   }
 
-  private void assertThatASyncRestoresTheLock() throws Exception {
-    ends(1, world.sync("--locked"), LOCK);
-    world.shell("rm " + VERIFIED);
-    ends(0, world.sync());
-    world.shell("git diff --exit-code " + VERIFIED);
-  }
-
-  @Test
-  void noBinaryRulesOutTheWheel() throws Exception {
-    forge(NO_BINARY, "rm uv.toml");
-    ends(1, world.verify(), "tool 1.0, which your settings build from source");
-    assertThatASyncRestoresTheLock();
+  private void assertSyncRestoresLockFile() throws Exception {
+    assertExitCode(1, fixture.sync("--locked"), LOCK_FILE);
+    fixture.runShell("rm " + VERIFIED_REQUIREMENTS);
+    assertExitCode(0, fixture.sync());
+    fixture.runShell("git diff --exit-code " + VERIFIED_REQUIREMENTS);
   }
 
   @Test
-  void aPatchRulesOutTheWheel() throws Exception {
-    world.write(
+  void rejectsLockedToolWheelWhenNoBinaryIsSet() throws Exception {
+    forgeLockFile(SET_NO_BINARY_SCRIPT, "rm uv.toml");
+    assertExitCode(1, fixture.verify(), "tool 1.0, which your settings build from source");
+    assertSyncRestoresLockFile();
+  }
+
+  @Test
+  void rejectsPrebuiltToolWheelWhenToolHasPatch() throws Exception {
+    fixture.write(
         "fix.patch", "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-answer = 42\n+answer = 43\n");
-    forge(
+    forgeLockFile(
         "echo \"packages.tool.patches = ['fix.patch']\" | cat - asaman.toml > new; mv new asaman.toml",
         "sed -i 1d asaman.toml");
-    ends(1, world.verify(), "tool 1.0, which your settings build from source");
-    assertThatASyncRestoresTheLock();
+    assertExitCode(1, fixture.verify(), "tool 1.0, which your settings build from source");
+    assertSyncRestoresLockFile();
   }
 
   @Test
-  void onlyTheSettingsAllowAWheelAmongToolsFromSource() throws Exception {
-    forge(
+  void rejectsPrebuiltToolNotListedInAllowBinarySetting() throws Exception {
+    forgeLockFile(
         "echo \"build-deps = 'source'\" >> asaman.toml",
         "sed -i \"1i allow-binary = ['tool']\" asaman.toml");
-    ends(1, world.verify(), "tool 1.0, which 'allow-binary' in your settings does not name");
-    assertThatASyncRestoresTheLock();
-    ends(
+    assertExitCode(
+        1, fixture.verify(), "tool 1.0, which 'allow-binary' in your settings does not name");
+    assertSyncRestoresLockFile();
+    assertExitCode(
         0,
-        world.files.run(
-            "lock", world.app.resolve("requirements.txt").toString(), "--allow-binary", "tool"),
+        fixture.buildFixture.run(
+            "lock",
+            fixture.projectDir.resolve("requirements.txt").toString(),
+            "--allow-binary",
+            "tool"),
         "allow-binary = [\"tool\"]");
-    ends(0, world.sync());
-    ends(0, world.verify());
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.verify());
   }
 
   @Test
-  void theHashOfAConstraintRulesOutTheSdist() throws Exception {
-    String hash = BuildLockFixture.sha256(folder.resolve("offered/tool-1.0-py3-none-any.whl"));
-    forge(
+  void rejectsToolSdistThatViolatesConstraintHash() throws Exception {
+    String hash = BuildLockFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl"));
+    forgeLockFile(
         "echo \"build-constraint-dependencies = [{ requirement = 'tool==1.0', hashes = ['sha256:"
             + hash
             + "'] }]\" > uv.toml",
-        NO_BINARY);
-    ends(1, world.verify(), "tool-1.0.tar.gz and your build constraint tool==1.0: hash mismatch");
+        SET_NO_BINARY_SCRIPT);
+    assertExitCode(
+        1, fixture.verify(), "tool-1.0.tar.gz and your build constraint tool==1.0: hash mismatch");
   }
 
   @Test
-  void sinceNoticesARemovedSettingOfAToolThatIsBuiltFromSource() throws Exception {
-    world.shell(
-        NO_BINARY + "; echo \"extra-build-variables = { tool = { MODE = 'odd' } }\" >> uv.toml");
-    ends(0, world.sync());
-    world.commit();
-    world.shell(NO_BINARY);
-    ends(1, world.verify("--since", "HEAD"), "MODE=odd");
+  void detectsBuildToolSettingRemovedSinceBaseCommit() throws Exception {
+    fixture.runShell(
+        SET_NO_BINARY_SCRIPT
+            + "; echo \"extra-build-variables = { tool = { MODE = 'odd' } }\" >> uv.toml");
+    assertExitCode(0, fixture.sync());
+    fixture.commit();
+    fixture.runShell(SET_NO_BINARY_SCRIPT);
+    assertExitCode(1, fixture.verify("--since", "HEAD"), "MODE=odd");
   }
 
   @Test
-  void theCacheDoesNotVouchForAToolThatTheIndexHasDeleted() {
-    ends(0, world.verify());
-    FakeIndex _ = world.files.index.remove("tool");
-    ends(1, world.verify(), "tool-1.0-py3-none-any.whl");
+  void failsVerificationWhenCachedToolIsDeletedFromIndex() {
+    assertExitCode(0, fixture.verify());
+    FakeIndex _ = fixture.buildFixture.index.remove("tool");
+    assertExitCode(1, fixture.verify(), "tool-1.0-py3-none-any.whl");
   }
 }

@@ -18,84 +18,87 @@ import org.junit.jupiter.api.io.TempDir;
 /// The whole program where it believes to run on another system, without the programs that only
 /// Linux has.
 class NonLinuxHostTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private Path programs;
+  private Path binDirectory;
   private Path sdist;
 
   @BeforeEach
-  void linkWhatEverySystemHas() throws IOException {
-    programs = Files.createDirectory(folder.resolve("programs"));
+  void setUpPythonAndSdist() throws IOException {
+    binDirectory = Files.createDirectory(tempDir.resolve("programs"));
     Path python = PythonInterpreter.probe("python3", System.getenv()).binary();
-    Files.createSymbolicLink(programs.resolve("python3"), python);
+    Files.createSymbolicLink(binDirectory.resolve("python3"), python);
 
-    sdist = new SdistBuilder("demo", "1.0").write(folder);
+    sdist = new SdistBuilder("demo", "1.0").write(tempDir);
   }
 
-  private record Ended(int exitCode, String said) {}
+  private record ProcessResult(int exitCode, String output) {}
 
-  private Ended run(String system, String... arguments) throws Exception {
-    List<String> line =
+  private ProcessResult run(String osName, String... arguments) throws Exception {
+    List<String> command =
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Dos.name=" + system,
+                "-Dos.name=" + osName,
                 "-Dasaman.uv=" + Needed.uv(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
-    line.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
-    builder.environment().put("PATH", programs.toString());
-    builder.environment().put("HOME", folder.toString());
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("PATH", binDirectory.toString());
+    builder.environment().put("HOME", tempDir.toString());
     builder.environment().remove("XDG_CACHE_HOME");
     Process process = builder.start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return new Ended(process.waitFor(), said);
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return new ProcessResult(process.waitFor(), output);
   }
 
   @Test
-  void onMacosABuildWithoutASandboxHasToBeAskedFor() throws Exception {
-    String output = folder.resolve("wheels").toString();
+  void buildsOnMacosOnlyWhenSandboxIsExplicitlyDisabled() throws Exception {
+    String outputDirectory = tempDir.resolve("wheels").toString();
 
-    Ended refused = run("Mac OS X", "-s", sdist.toString(), "-o", output);
-    assertThat(refused.exitCode()).as(refused.said()).isEqualTo(1);
-    assertThat(refused.said())
+    ProcessResult failedRun = run("Mac OS X", "-s", sdist.toString(), "-o", outputDirectory);
+    assertThat(failedRun.exitCode()).as(failedRun.output()).isEqualTo(1);
+    assertThat(failedRun.output())
         .containsOnlyOnce("there is no sandbox on macOS; pass --sandbox none to build without");
 
-    Ended built = run("Mac OS X", "-s", sdist.toString(), "-o", output, "--sandbox", "none");
-    assertThat(built.exitCode()).as(built.said()).isZero();
-    assertThat(folder.resolve("wheels/demo-1.0-py3-none-any.whl.build.json"))
+    ProcessResult unsandboxedRun =
+        run("Mac OS X", "-s", sdist.toString(), "-o", outputDirectory, "--sandbox", "none");
+    assertThat(unsandboxedRun.exitCode()).as(unsandboxedRun.output()).isZero();
+    assertThat(tempDir.resolve("wheels/demo-1.0-py3-none-any.whl.build.json"))
         .content()
         .containsPattern("\"sandbox\" ?: ?\"none\"");
-    assertThat(folder.resolve("Library/Caches/asaman/cas")).isDirectory();
+    assertThat(tempDir.resolve("Library/Caches/asaman/cas")).isDirectory();
   }
 
   @Test
-  void onMacosAQuickVerificationNeedsNoSandbox() throws Exception {
-    try (RepublishableReleaseFixture world = new RepublishableReleaseFixture(folder)) {
-      world.publish(
+  void runsQuickCheckOnMacosWithoutSandbox() throws Exception {
+    try (RepublishableReleaseFixture fixture = new RepublishableReleaseFixture(tempDir)) {
+      fixture.publish(
           List.of(
-              world.sdist, world.wheel("1.0-py3-none-any", RepublishableReleaseFixture.HONEST)));
-      Ended ended =
+              fixture.sdist,
+              fixture.createWheel("1.0-py3-none-any", RepublishableReleaseFixture.CLEAN_MODULE)));
+      ProcessResult result =
           run(
               "Mac OS X",
               "verify",
               "--quick",
               "tool==1.0",
               "--index-url",
-              world.index.url("/simple/").toString());
-      assertThat(ended.exitCode()).as(ended.said()).isZero();
-      assertThat(ended.said()).contains("traced");
+              fixture.index.url("/simple/").toString());
+      assertThat(result.exitCode()).as(result.output()).isZero();
+      assertThat(result.output()).contains("traced");
     }
   }
 
   @Test
-  void onMacosASyncPointsToCi() throws Exception {
-    Path requirements = Files.writeString(folder.resolve("requirements.txt"), sdist + "\n");
-    Ended refused = run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
-    assertThat(refused.exitCode()).isEqualTo(2);
-    assertThat(refused.said())
+  void failsSyncOnMacosAndSuggestsBuildingInCi() throws Exception {
+    Path requirements = Files.writeString(tempDir.resolve("requirements.txt"), sdist + "\n");
+    ProcessResult failedRun =
+        run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
+    assertThat(failedRun.exitCode()).isEqualTo(2);
+    assertThat(failedRun.output())
         .contains("need x86-64 Linux, and this is macOS", "#complete-a-pull-request")
         .doesNotContain("--sandbox", "--root");
   }

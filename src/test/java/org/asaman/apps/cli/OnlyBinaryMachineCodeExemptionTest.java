@@ -1,6 +1,6 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// `asaman verify wheels` compiles no package that `only-binary` names, unless the user asks for
 /// it.
 final class OnlyBinaryMachineCodeExemptionTest {
-  private static final String WHEEL = "fast-1.0-py3-none-manylinux2014_x86_64.whl";
-  private static final String MACHINE_CODE = "\177ELF" + "\0".repeat(100);
-  private static final Map<String, String> PACKAGE =
+  private static final String WHEEL_FILE_NAME = "fast-1.0-py3-none-manylinux2014_x86_64.whl";
+  private static final String FAKE_ELF_CONTENT = "\177ELF" + "\0".repeat(100);
+  private static final Map<String, String> PACKAGE_FILES =
       Map.of(
           "fast_core/__init__.py",
           "VALUE = 1\n",
@@ -33,21 +33,21 @@ final class OnlyBinaryMachineCodeExemptionTest {
           "fast_core/run",
           "#!python\n");
 
-  @TempDir Path folder;
-  private BuildLockFixture world;
+  @TempDir Path tempDir;
+  private BuildLockFixture fixture;
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// Syncs a published wheel with these changes. Its sdist does not build, as no index has its
   /// backend.
-  private void sync(Map<String, String> changes) throws IOException {
-    world = new BuildLockFixture(folder);
+  private void publishAndSync(Map<String, String> changedFiles) throws IOException {
+    fixture = new BuildLockFixture(tempDir);
     SdistBuilder source =
         new SdistBuilder("fast", "1.0")
-            .file("fast.py", "# " + WHEEL + "\n")
+            .file("fast.py", "# " + WHEEL_FILE_NAME + "\n")
             .file(
                 "pyproject.toml",
                 """
@@ -62,61 +62,64 @@ final class OnlyBinaryMachineCodeExemptionTest {
                 packages = ["fast_core"]
                 package-data = { fast_core = ["*"] }
                 """);
-    PACKAGE.forEach(source::file);
-    Map<String, String> files = new HashMap<>(PACKAGE);
-    files.put("fast_core/_speed.so", MACHINE_CODE);
-    files.putAll(changes);
-    Path sdist = source.write(folder);
-    Path wheel = new TestWheels(folder).add(WHEEL, "fast", "1.0", "", files);
+    PACKAGE_FILES.forEach(source::file);
+    Map<String, String> files = new HashMap<>(PACKAGE_FILES);
+    files.put("fast_core/_speed.so", FAKE_ELF_CONTENT);
+    files.putAll(changedFiles);
+    Path sdist = source.write(tempDir);
+    Path wheel = new TestWheels(tempDir).add(WHEEL_FILE_NAME, "fast", "1.0", "", files);
     for (Path file : List.of(sdist, wheel)) {
-      world.index.add(
+      fixture.index.add(
           "fast",
           file.getFileName().toString(),
-          BuildLockFixture.bytes(file),
-          Map.of("upload-time", BuildLockFixture.UPLOADED));
+          BuildLockFixture.readBytes(file),
+          Map.of("upload-time", BuildLockFixture.SDIST_UPLOAD_TIME));
     }
-    world.file("app/requirements.txt", SyncedProjectFixture.pin("fast", sdist, wheel));
-    world.file(
+    fixture.writeFile(
+        "app/requirements.txt", SyncedProjectFixture.formatPinnedRequirement("fast", sdist, wheel));
+    fixture.writeFile(
         "app/asaman.toml",
         "[sync.\"requirements.txt\"]\nhermetic = false\nonly-binary = ['fast']\n");
-    ends(0, world.run("sync", folder.resolve("app").toString(), "--no-install"));
+    assertExitCode(0, fixture.run("sync", tempDir.resolve("app").toString(), "--no-install"));
   }
 
   private Commands.Result verify(String option) {
-    return world.run("verify", folder.resolve("app/wheels").toString(), "--tries=1", option);
+    return fixture.run("verify", tempDir.resolve("app/wheels").toString(), "--tries=1", option);
   }
 
   @Test
-  void machineCodeLibrariesAndGeneratedDataPassWithoutABuild() throws IOException {
-    sync(
+  void acceptsNativeCodeInOnlyBinaryWheelWithoutRebuild() throws IOException {
+    publishAndSync(
         Map.of(
             "fast.libs/libssl-0123abcd.so.3",
-            MACHINE_CODE,
+            FAKE_ELF_CONTENT,
             "fast_ext.abi3.so",
-            MACHINE_CODE,
+            FAKE_ELF_CONTENT,
             "fast-1.0.data/scripts/fast",
-            MACHINE_CODE,
+            FAKE_ELF_CONTENT,
             "fast_core/api.h",
             "int newer;\n",
             "fast_core/table.npz",
             "data"));
     assertThat(
-            ends(0, verify("-v"), "without a build", "not proved, only checked by hash: fast 1.0"))
+            assertExitCode(
+                0, verify("-v"), "without a build", "not proved, only checked by hash: fast 1.0"))
         .doesNotContain("unexplained");
-    Path archive = folder.resolve("evidence.zip");
-    ends(
+    Path archive = tempDir.resolve("evidence.zip");
+    assertExitCode(
         0,
-        world.run("evidence", folder.resolve("app/wheels").toString(), "-o", archive.toString()));
+        fixture.run(
+            "evidence", tempDir.resolve("app/wheels").toString(), "-o", archive.toString()));
     assertThat(ZipArchive.listFileNames(archive).orElseThrow())
-        .contains("wheels/" + WHEEL, "sources/fast-1.0.tar.gz");
+        .contains("wheels/" + WHEEL_FILE_NAME, "sources/fast-1.0.tar.gz");
     for (String option : List.of("--strict", "--require=compiled", "--machine-code")) {
-      ends(1, verify(option), "cannot install its build tools");
+      assertExitCode(1, verify(option), "cannot install its build tools");
     }
   }
 
   @Test
-  void everyOtherDifferenceStillFails() throws IOException {
-    Map<String, String> changes = new HashMap<>();
+  void rejectsInjectedFilesInOnlyBinaryWheel() throws IOException {
+    Map<String, String> changedFiles = new HashMap<>();
     Stream.of(
             "fast_core/__init__.py",
             "fast_core/added.py",
@@ -124,7 +127,7 @@ final class OnlyBinaryMachineCodeExemptionTest {
             "fast_core/roots.pem",
             "certifi/cacert.pem",
             "start.pth")
-        .forEach(path -> changes.put(path, "import marker\n"));
+        .forEach(path -> changedFiles.put(path, "import marker\n"));
     Stream.of(
             "sitecustomize.so",
             "_virtualenv.so",
@@ -133,12 +136,12 @@ final class OnlyBinaryMachineCodeExemptionTest {
             "fast_core/run",
             "other/__init__.so",
             "fast-1.0.data/scripts/pytest")
-        .forEach(path -> changes.put(path, MACHINE_CODE));
-    sync(changes);
-    ends(
+        .forEach(path -> changedFiles.put(path, FAKE_ELF_CONTENT));
+    publishAndSync(changedFiles);
+    assertExitCode(
         1,
         verify("-v"),
-        "(and " + (changes.size() - 1) + " more files)",
+        "(and " + (changedFiles.size() - 1) + " more files)",
         "run asaman verify fast==1.0");
   }
 }

@@ -20,70 +20,70 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Settings of single packages, in real builds.
 final class PerPackageBuildSettingsTest {
-  private static final String DEMO = "demo-1.0-py3-none-any.whl";
+  private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private BuildLockFixture world;
+  private BuildLockFixture fixture;
 
   @BeforeEach
-  void open() {
-    world = new BuildLockFixture(folder);
-    world.wheel("tool", "1.0");
-    world.wheel("lib", "2.0");
+  void setUp() {
+    fixture = new BuildLockFixture(tempDir);
+    fixture.publishWheel("tool", "1.0");
+    fixture.publishWheel("lib", "2.0");
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// Runs Python when the wheel is built, in the folder that is built.
-  private void demo(String python) {
-    String code = python.indent(4).stripTrailing();
-    world.requirements(
-        world.sdist(
+  private void publishDemoSdist(String pythonCode) {
+    String indentedCode = pythonCode.indent(4).stripTrailing();
+    fixture.writeRequirements(
+        fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
                 .backend(
                     "plain = build_wheel\n"
                         + "def build_wheel(folder, settings=None, metadata=None):\n"
-                        + code
+                        + indentedCode
                         + "\n    return plain(folder, settings)\n"),
             "demo",
             "1.0",
             "tool"));
   }
 
-  private static void isFine(Result result) {
+  private static void assertSucceeds(Result result) {
     assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
-  private String action() {
-    return world
-        .record(DEMO)
+  private String readRecordedCacheKey() {
+    return fixture
+        .readBuildRecord(DEMO_WHEEL)
         .lines()
-        .filter(l -> l.contains("\"action\""))
+        .filter(line -> line.contains("\"action\""))
         .findFirst()
         .orElseThrow();
   }
 
-  private String logs() throws IOException {
-    StringBuilder all = new StringBuilder();
-    try (var files = Files.newDirectoryStream(folder.resolve("store/logs"))) {
+  private String readBuildLogs() throws IOException {
+    StringBuilder logText = new StringBuilder();
+    try (var files = Files.newDirectoryStream(tempDir.resolve("store/logs"))) {
       for (Path file : files) {
-        all.append(Files.readString(file));
+        logText.append(Files.readString(file));
       }
     }
-    return all.toString();
+    return logText.toString();
   }
 
   @Test
-  void everySettingReachesTheBuildChangesItsActionAndIsRecorded() throws IOException {
-    demo("import os, json; print('SEEN', os.environ.get('FOO'), json.dumps(settings))");
-    isFine(world.build());
-    String plain = action();
+  void appliesAndRecordsPerPackageBuildSettings() throws IOException {
+    publishDemoSdist("import os, json; print('SEEN', os.environ.get('FOO'), json.dumps(settings))");
+    assertSucceeds(fixture.build());
+    String defaultCacheKey = readRecordedCacheKey();
     Path _ =
-        world.file(
+        fixture.writeFile(
             "asaman.toml",
             """
             [packages."demo>=1"]
@@ -98,65 +98,69 @@ final class PerPackageBuildSettingsTest {
             timeout = 3
             """);
 
-    Result built = world.build();
-    isFine(built);
-    assertThat(built.err())
+    Result buildResult = fixture.build();
+    assertSucceeds(buildResult);
+    assertThat(buildResult.err())
         .contains("asaman.toml: no package here is demoo, so its settings change nothing");
 
-    assertThat(action()).isNotEqualTo(plain);
-    assertThat(world.record(DEMO))
+    assertThat(readRecordedCacheKey()).isNotEqualTo(defaultCacheKey);
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL))
         .contains(
             "\"FOO\" : \"bar\"",
             "environment FOO=bar",
             "config-settings more = [\\\"a\\\", \\\"b\\\"]")
         .contains("extra-build-requires lib", "lib-2.0-py3-none-any.whl");
-    assertThat(folder.resolve("store/logs"))
+    assertThat(tempDir.resolve("store/logs"))
         .isDirectoryContaining(
             log -> String.valueOf(log.getFileName()).matches("demo-1\\.0-[0-9a-f]{8}\\.log"));
-    assertThat(logs()).contains("SEEN bar {\"more\": [\"a\", \"b\"], \"one\": \"1\"}");
-    isFine(world.lock());
-    assertThat(world.lockText()).contains("    \"environment FOO=bar\",\n");
-    isFine(world.build());
-    Path _ = world.file("asaman.toml", "[packages.demo]\nenvironment = { FOO = \"baz\" }\n");
-    Result stale = world.build();
-    assertThat(stale.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(stale.err())
+    assertThat(readBuildLogs()).contains("SEEN bar {\"more\": [\"a\", \"b\"], \"one\": \"1\"}");
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).contains("    \"environment FOO=bar\",\n");
+    assertSucceeds(fixture.build());
+    Path _ = fixture.writeFile("asaman.toml", "[packages.demo]\nenvironment = { FOO = \"baz\" }\n");
+    Result staleLockResult = fixture.build();
+    assertThat(staleLockResult.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(staleLockResult.err())
         .contains("demo 1.0 has different settings: added environment FOO=baz, removed ")
         .contains("removed environment FOO=bar");
-    isFine(world.lock());
-    isFine(world.build());
+    assertSucceeds(fixture.lock());
+    assertSucceeds(fixture.build());
   }
 
   @Test
-  void buildRequirementsAreReplacedWhateverTheBackendAsksFor() {
-    world.requirements(
-        world.sdist(
+  void replacesAllBuildRequirementsWithConfiguredList() {
+    fixture.writeRequirements(
+        fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
                 .backend("get_requires_for_build_wheel = lambda s=None: ['nowhere-to-be-had']"),
             "demo",
             "1.0",
             "not-there-either"));
-    assertThat(world.build().exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(fixture.build().exitCode()).isEqualTo(ExitCode.FAILED);
     Path _ =
-        world.file("pyproject.toml", "[tool.asaman.packages.demo]\nbuild-requires = ['lib']\n");
+        fixture.writeFile(
+            "pyproject.toml", "[tool.asaman.packages.demo]\nbuild-requires = ['lib']\n");
 
-    isFine(world.build());
+    assertSucceeds(fixture.build());
 
-    assertThat(world.record(DEMO)).contains("build-requires lib").doesNotContain("nowhere");
-    isFine(world.lock());
-    assertThat(world.lockText()).contains("requires = [\"lib\"]", "dynamic-requires = []");
-    isFine(world.buildWithStore("another"));
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL))
+        .contains("build-requires lib")
+        .doesNotContain("nowhere");
+    assertSucceeds(fixture.lock());
+    assertThat(fixture.readLockFile()).contains("requires = [\"lib\"]", "dynamic-requires = []");
+    assertSucceeds(fixture.buildWithCache("another"));
   }
 
   @Test
-  void patchesAndExtraSourcesChangeTheSourceAndTheirBytesAreLocked() throws Exception {
-    demo("assert open('vendor/data.txt').read() == 'data'; assert open('vendor/lib/module.py')");
+  void appliesAndLocksPatchesAndExtraSources() throws Exception {
+    publishDemoSdist(
+        "assert open('vendor/data.txt').read() == 'data'; assert open('vendor/lib/module.py')");
     byte[] data = "data".getBytes(java.nio.charset.StandardCharsets.UTF_8);
-    Path archive = new SdistBuilder("vendored", "1.0").write(folder);
-    try (FakeIndex files = new FakeIndex()) {
-      FakeIndex _ = files.add("data", "data.txt", data);
+    Path archive = new SdistBuilder("vendored", "1.0").write(tempDir);
+    try (FakeIndex fileServer = new FakeIndex()) {
+      FakeIndex _ = fileServer.add("data", "data.txt", data);
       Path _ =
-          world.file(
+          fixture.writeFile(
               "asaman.toml",
               """
               [packages.demo]
@@ -174,7 +178,7 @@ final class PerPackageBuildSettingsTest {
               unpack = true
               """
                   .formatted(
-                      files.url("/files/data.txt"),
+                      fileServer.url("/files/data.txt"),
                       Digest.of(data).hash(),
                       archive.getFileName(),
                       Digest.of(Files.readAllBytes(archive)).hash()));
@@ -187,38 +191,38 @@ final class PerPackageBuildSettingsTest {
           +answer = 43
           +more = 1
           """;
-      Path _ = world.file("patches/answer.patch", patch);
+      Path _ = fixture.writeFile("patches/answer.patch", patch);
 
-      isFine(world.build());
-      String hash = world.hash(DEMO);
-      isFine(world.lock());
-      Path bundle = folder.resolve("b.tar");
-      isFine(
-          world.run(
+      assertSucceeds(fixture.build());
+      String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
+      assertSucceeds(fixture.lock());
+      Path bundle = tempDir.resolve("b.tar");
+      assertSucceeds(
+          fixture.run(
               "bundle",
               "-r",
-              folder.resolve("requirements.txt").toString(),
+              tempDir.resolve("requirements.txt").toString(),
               "-o",
               bundle.toString()));
-      files.close();
-      world.index.close();
-      isFine(world.buildWithStore("another", "--bundle", bundle.toString()));
-      assertThat(world.hash(DEMO)).isEqualTo(hash);
-      Path _ = world.file("patches/answer.patch", patch.replace("43", "44"));
-      assertThat(world.build().err())
+      fileServer.close();
+      fixture.index.close();
+      assertSucceeds(fixture.buildWithCache("another", "--bundle", bundle.toString()));
+      assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
+      Path _ = fixture.writeFile("patches/answer.patch", patch.replace("43", "44"));
+      assertThat(fixture.build().err())
           .contains("demo 1.0 has different settings: added patch patches/answer.patch sha256:");
-      Files.delete(folder.resolve("requirements.build.toml"));
-      Path _ = world.file("patches/answer.patch", patch.replace("42", "41"));
-      assertThat(world.build().err())
+      Files.delete(tempDir.resolve("requirements.build.toml"));
+      Path _ = fixture.writeFile("patches/answer.patch", patch.replace("42", "41"));
+      assertThat(fixture.build().err())
           .contains("the patch 'patches/answer.patch' does not fit demo-1.0.tar.gz")
           .contains("'module.py': hunk 1 (line 1) does not fit");
     }
   }
 
   @Test
-  void aFolderOfTheSourceIsBuilt() {
-    world.requirements(
-        world.sdist(
+  void buildsConfiguredSubdirectoryOfSdist() {
+    fixture.writeRequirements(
+        fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
                 .file(
                     "python/pyproject.toml",
@@ -230,41 +234,42 @@ final class PerPackageBuildSettingsTest {
             "demo",
             "1.0",
             "not-there"));
-    Path _ = world.file("asaman.toml", "[packages.demo]\ndirectory = 'python'\n");
+    Path _ = fixture.writeFile("asaman.toml", "[packages.demo]\ndirectory = 'python'\n");
 
-    isFine(world.build());
+    assertSucceeds(fixture.build());
 
-    assertThat(world.record(DEMO)).contains("directory python", "\"requires\" : [ ]");
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL))
+        .contains("directory python", "\"requires\" : [ ]");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"bwrap", "unshare"})
-  void theNetworkIsThereOnlyWhereItIsAllowedAndThenLoudly(String sandbox) {
-    demo(
+  void blocksNetworkUnlessAllowNetworkIsSet(String sandbox) {
+    publishDemoSdist(
         "import urllib.request; urllib.request.urlopen('"
-            + world.index.url("/simple/tool/")
+            + fixture.index.url("/simple/tool/")
             + "')");
-    assertThat(world.build("--sandbox", sandbox).exitCode()).isEqualTo(ExitCode.FAILED);
-    Path _ = world.file("asaman.toml", "[packages.demo]\nallow-network = true\n");
+    assertThat(fixture.build("--sandbox", sandbox).exitCode()).isEqualTo(ExitCode.FAILED);
+    Path _ = fixture.writeFile("asaman.toml", "[packages.demo]\nallow-network = true\n");
 
-    Result result = world.build("--sandbox", sandbox);
+    Result result = fixture.build("--sandbox", sandbox);
 
-    isFine(result);
+    assertSucceeds(result);
     assertThat(result.err()).contains("warning: demo 1.0: was built with network access");
-    assertThat(world.record(DEMO)).contains("\"network\" : true", "allow-network");
-    isFine(world.lock());
-    String bundle = folder.resolve("b.tar").toString();
-    String requirements = folder.resolve("requirements.txt").toString();
-    isFine(world.run("bundle", "-r", requirements, "-o", bundle));
-    assertThat(world.build("--bundle", bundle).err())
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("\"network\" : true", "allow-network");
+    assertSucceeds(fixture.lock());
+    String bundle = tempDir.resolve("b.tar").toString();
+    String requirements = tempDir.resolve("requirements.txt").toString();
+    assertSucceeds(fixture.run("bundle", "-r", requirements, "-o", bundle));
+    assertThat(fixture.build("--bundle", bundle).err())
         .contains("allows demo the network, and --bundle uses none");
   }
 
   @Test
-  void ofTwoTablesTheLaterOneCounts() {
-    demo("pass");
+  void prefersLaterSettingsTableWhenTwoMatchPackage() {
+    publishDemoSdist("pass");
     Path _ =
-        world.file(
+        fixture.writeFile(
             "asaman.toml",
             """
             [packages."demo>=1"]
@@ -273,17 +278,17 @@ final class PerPackageBuildSettingsTest {
             environment = { WHICH = "specific" }
             """);
 
-    isFine(world.build());
+    assertSucceeds(fixture.build());
 
-    assertThat(world.record(DEMO)).contains("\"WHICH\" : \"specific\"");
+    assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("\"WHICH\" : \"specific\"");
   }
 
   @Test
-  void aPackageHasItsOwnTime() {
-    demo("import time; time.sleep(60)");
-    Path _ = world.file("asaman.toml", "[packages.demo]\ntimeout = 1\n");
+  void appliesPerPackageTimeout() {
+    publishDemoSdist("import time; time.sleep(60)");
+    Path _ = fixture.writeFile("asaman.toml", "[packages.demo]\ntimeout = 1\n");
 
-    assertThat(world.build().err()).contains("timed out");
+    assertThat(fixture.build().err()).contains("timed out");
   }
 
   @ParameterizedTest
@@ -312,26 +317,26 @@ final class PerPackageBuildSettingsTest {
           [other] | :1:1: unknown key 'other'
           [packages.demo | :1:15: Unexpected
           """)
-  void whatDoesNotFitTheSchemaIsRefusedWithLineAndColumn(String text, String says) {
-    demo("pass");
-    Path file = world.file("asaman.toml", text.replace("\\n", "\n") + "\n");
+  void reportsInvalidSettingWithLineAndColumn(String text, String expectedMessage) {
+    publishDemoSdist("pass");
+    Path file = fixture.writeFile("asaman.toml", text.replace("\\n", "\n") + "\n");
 
-    Result result = world.build();
+    Result result = fixture.build();
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err()).startsWith("error: " + file + says).hasLineCount(1);
+    assertThat(result.err()).startsWith("error: " + file + expectedMessage).hasLineCount(1);
   }
 
   @Test
-  void twoPlacesForSettingsAreRefused() {
-    demo("pass");
-    Path _ = world.file("asaman.toml", "");
-    Path _ = world.file("pyproject.toml", "[project]\nname = 'x'\n");
-    isFine(world.build());
-    Path _ = world.file("pyproject.toml", "[tool.asaman]\nbackend = 'flit_core.buildapi'\n");
-    isFine(world.build());
-    Path _ = world.file("pyproject.toml", "[tool.asaman]\n");
+  void rejectsSettingsInBothAsamanTomlAndPyproject() {
+    publishDemoSdist("pass");
+    Path _ = fixture.writeFile("asaman.toml", "");
+    Path _ = fixture.writeFile("pyproject.toml", "[project]\nname = 'x'\n");
+    assertSucceeds(fixture.build());
+    Path _ = fixture.writeFile("pyproject.toml", "[tool.asaman]\nbackend = 'flit_core.buildapi'\n");
+    assertSucceeds(fixture.build());
+    Path _ = fixture.writeFile("pyproject.toml", "[tool.asaman]\n");
 
-    assertThat(world.build().err()).contains("are both there; keep one of them");
+    assertThat(fixture.build().err()).contains("are both there; keep one of them");
   }
 }

@@ -18,76 +18,96 @@ import org.asaman.testing.Needed;
 /// An old pip, the newest pip and uv, which install wheels from the index of a
 /// [RepublishableReleaseFixture].
 final class PipAndUvInstallerFixture implements AutoCloseable {
-  private final RepublishableReleaseFixture world;
-  private final Path folder;
-  private final String uv = Needed.uv().toString();
-  private final Map<String, Process> pips = new TreeMap<>();
+  private final RepublishableReleaseFixture releaseFixture;
+  private final Path directory;
+  private final String uvPath = Needed.uv().toString();
+  private final Map<String, Process> pipProcesses = new TreeMap<>();
 
-  PipAndUvInstallerFixture(RepublishableReleaseFixture world, Path folder)
+  PipAndUvInstallerFixture(RepublishableReleaseFixture releaseFixture, Path directory)
       throws IOException, InterruptedException {
-    this.world = world;
-    this.folder = folder;
+    this.releaseFixture = releaseFixture;
+    this.directory = directory;
     // pip 20 needs distutils, which Python 3.12 removed.
-    for (String pip :
-        List.of(Integer.parseInt(world.minor) < 12 ? "pip==20.3.4" : "pip==23.2.1", "pip")) {
-      String home = folder.resolve(pip).toString();
-      Process fetch =
+    for (String pipRequirement :
+        List.of(
+            Integer.parseInt(releaseFixture.pythonMinorVersion) < 12
+                ? "pip==20.3.4"
+                : "pip==23.2.1",
+            "pip")) {
+      String pipDirectory = directory.resolve(pipRequirement).toString();
+      Process installProcess =
           new ProcessBuilder(
-                  world.python, "-m", "pip", "install", "-q", "--no-compile", "--target", home, pip)
+                  releaseFixture.pythonPath,
+                  "-m",
+                  "pip",
+                  "install",
+                  "-q",
+                  "--no-compile",
+                  "--target",
+                  pipDirectory,
+                  pipRequirement)
               .redirectErrorStream(true)
               .start();
-      String log = new String(fetch.getInputStream().readAllBytes(), UTF_8);
-      Needed.require(fetch.waitFor() == 0, pip + ": " + log);
-      pips.put(
-          pip,
-          isolated(List.of(world.python, "-S", "-Wignore", "src/test/python/warm_pip.py", home))
+      String log = new String(installProcess.getInputStream().readAllBytes(), UTF_8);
+      Needed.require(installProcess.waitFor() == 0, pipRequirement + ": " + log);
+      pipProcesses.put(
+          pipRequirement,
+          createIsolatedProcessBuilder(
+                  List.of(
+                      releaseFixture.pythonPath,
+                      "-S",
+                      "-Wignore",
+                      "src/test/python/warm_pip.py",
+                      pipDirectory))
               .redirectErrorStream(true)
               .start());
     }
   }
 
-  private ProcessBuilder isolated(List<String> command) {
+  private ProcessBuilder createIsolatedProcessBuilder(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command);
-    String index = world.index.url("/simple").toString();
+    String indexUrl = releaseFixture.index.url("/simple").toString();
     builder.environment().clear();
     builder
         .environment()
         .putAll(
             Map.of(
                 "HOME",
-                folder.toString(),
+                directory.toString(),
                 "PATH",
-                folder.toString(),
+                directory.toString(),
                 "PIP_CONFIG_FILE",
                 "/dev/null",
                 "PIP_INDEX_URL",
-                index,
+                indexUrl,
                 "UV_DEFAULT_INDEX",
-                index,
+                indexUrl,
                 "UV_NO_CONFIG",
                 "1",
                 "UV_PYTHON",
-                world.python,
+                releaseFixture.pythonPath,
                 "UV_PYTHON_DOWNLOADS",
                 "never"));
     return builder;
   }
 
   /// Installs a requirements file or `uv.lock`, and returns the folder of each installer.
-  private Map<String, Path> install(Path input, List<String> groups)
+  private Map<String, Path> install(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
     Map<String, Path> targets = new TreeMap<>();
-    List<String> command = new ArrayList<>(List.of(uv));
-    if (input.endsWith("uv.lock")) {
+    List<String> command = new ArrayList<>(List.of(uvPath));
+    if (dependencyFile.endsWith("uv.lock")) {
       targets.put(
-          "uv sync", input.resolveSibling(".venv/lib/python3." + world.minor + "/site-packages"));
+          "uv sync",
+          dependencyFile.resolveSibling(
+              ".venv/lib/python3." + releaseFixture.pythonMinorVersion + "/site-packages"));
       command.addAll(List.of("sync", "--frozen", "--no-default-groups"));
-      command.addAll(groups);
+      command.addAll(groupOptions);
     } else {
-      targets.put("uv pip", input.resolveSibling("uv"));
-      command.addAll(List.of("pip", "install", "--target", "uv", "-r", input.toString()));
-      for (var pip : pips.entrySet()) {
-        Path target = input.resolveSibling(pip.getKey());
+      targets.put("uv pip", dependencyFile.resolveSibling("uv"));
+      command.addAll(List.of("pip", "install", "--target", "uv", "-r", dependencyFile.toString()));
+      for (var pip : pipProcesses.entrySet()) {
+        Path target = dependencyFile.resolveSibling(pip.getKey());
         targets.put(pip.getKey(), target);
         pip.getValue()
             .outputWriter()
@@ -102,18 +122,18 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
                     "--only-binary=:all:",
                     "--target=" + target,
                     "-r",
-                    input + "\n"))
+                    dependencyFile + "\n"))
             .flush();
       }
-      for (var pip : pips.entrySet()) {
+      for (var pip : pipProcesses.entrySet()) {
         assertThat(pip.getValue().inputReader().readLine()).as(pip.getKey()).isIn("0", "1");
       }
     }
     command.addAll(List.of("--no-build", "--refresh-package", "tool"));
-    isolated(command)
-        .directory(input.getParent().toFile())
+    createIsolatedProcessBuilder(command)
+        .directory(dependencyFile.getParent().toFile())
         .redirectErrorStream(true)
-        .redirectOutput(input.resolveSibling("uv.log").toFile())
+        .redirectOutput(dependencyFile.resolveSibling("uv.log").toFile())
         .start()
         .waitFor();
     return targets;
@@ -121,39 +141,40 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
 
   /// Every file and folder that each installer writes, dependencies included. Metadata counts by
   /// what the installer makes of it, and all else by its bytes.
-  Map<String, String> installed(Path input) throws IOException, InterruptedException {
-    Map<String, String> all = new TreeMap<>();
-    for (Path target : install(input, List.of()).values()) {
+  Map<String, String> installAndSnapshot(Path dependencyFile)
+      throws IOException, InterruptedException {
+    Map<String, String> snapshot = new TreeMap<>();
+    for (Path target : install(dependencyFile, List.of()).values()) {
       try (Stream<Path> files = Files.walk(Files.createDirectories(target))) {
         for (Path file : files.toList()) {
-          String name = input.getParent().relativize(file).toString();
-          boolean hasBytes = Files.isRegularFile(file) && !name.contains(".dist-info/");
-          all.put(
+          String name = dependencyFile.getParent().relativize(file).toString();
+          boolean shouldHash = Files.isRegularFile(file) && !name.contains(".dist-info/");
+          snapshot.put(
               name,
               Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS)
-                  + (hasBytes ? " " + FakeIndex.sha256(Files.readAllBytes(file)) : ""));
+                  + (shouldHash ? " " + FakeIndex.sha256(Files.readAllBytes(file)) : ""));
         }
       }
     }
-    return all;
+    return snapshot;
   }
 
   /// The installers that install the marked module.
-  List<String> takingMarked(Path input, List<String> groups)
+  List<String> findInstallersOfTamperedModule(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
-    List<String> taking = new ArrayList<>();
-    for (var target : install(input, groups).entrySet()) {
+    List<String> installerNames = new ArrayList<>();
+    for (var target : install(dependencyFile, groupOptions).entrySet()) {
       Path module = target.getValue().resolve("tool.py");
       if (Files.exists(module)
-          && Files.readString(module).equals(RepublishableReleaseFixture.MARKED)) {
-        taking.add(target.getKey());
+          && Files.readString(module).equals(RepublishableReleaseFixture.TAMPERED_MODULE)) {
+        installerNames.add(target.getKey());
       }
     }
-    return taking;
+    return installerNames;
   }
 
   @Override
   public void close() {
-    pips.values().forEach(Process::destroy);
+    pipProcesses.values().forEach(Process::destroy);
   }
 }

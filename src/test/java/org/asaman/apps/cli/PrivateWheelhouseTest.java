@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
-import static org.asaman.apps.cli.SyncedProjectFixture.pin;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.apps.cli.SyncedProjectFixture.formatPinnedRequirement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -23,178 +23,197 @@ import org.junit.jupiter.api.io.TempDir;
 /// A project whose wheels lie on a server that wants a token in the query.
 final class PrivateWheelhouseTest {
   private static final String SECRET = "made-up";
-  private static final String QUERY = "id=me@example.org&sig=" + SECRET + "%2B";
-  private static final String DEMO = "demo-1.0-py3-none-any.whl";
-  private static final String OTHER = "other-1.0-py3-none-any.whl";
-  private static final String CLOSED = "closed-1.0-py3-none-any.whl";
+  private static final String TOKEN_QUERY = "id=me@example.org&sig=" + SECRET + "%2B";
+  private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
+  private static final String OTHER_WHEEL = "other-1.0-py3-none-any.whl";
+  private static final String CLOSED_SOURCE_WHEEL = "closed-1.0-py3-none-any.whl";
 
-  @TempDir Path folder;
-  private SyncedProjectFixture world;
+  @TempDir Path tempDir;
+  private SyncedProjectFixture fixture;
   private final FakeIndex server = new FakeIndex();
-  private final FakeIndex elsewhere = new FakeIndex();
-  private final String store = server.url("/store").toString();
-  private final String address = store + "?" + QUERY;
+  private final FakeIndex otherServer = new FakeIndex();
+  private final String wheelhouseUrl = server.url("/store").toString();
+  private final String urlWithToken = wheelhouseUrl + "?" + TOKEN_QUERY;
 
   @BeforeEach
-  void moveTheWheels() throws Exception {
-    world = new SyncedProjectFixture(folder);
-    world.shell("mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*");
-    world.commit();
+  void moveWheelsOutOfProject() throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
+    fixture.runShell("mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*");
+    fixture.commit();
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
     server.close();
-    elsewhere.close();
+    otherServer.close();
   }
 
-  private void upload(FakeIndex to, String... wheels) {
+  private void upload(FakeIndex targetServer, String... wheels) {
     for (String wheel : wheels) {
-      to.add("any", wheel, BuildLockFixture.bytes(folder.resolve("place").resolve(wheel)));
+      targetServer.add(
+          "any", wheel, BuildLockFixture.readBytes(tempDir.resolve("place").resolve(wheel)));
     }
   }
 
   /// Syncs with another cache than the one that built the wheels.
   private Commands.Result sync(String... options) {
-    return world.files.runWithStore(
+    return fixture.buildFixture.runWithCache(
         "empty",
         Stream.concat(
-                Stream.of("sync", world.app.toString(), "--no-install", "-v"), Stream.of(options))
+                Stream.of("sync", fixture.projectDir.toString(), "--no-install", "-v"),
+                Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private static String link(Object address) {
-    return "<a href='" + address + "'>wheel</a>";
+  private static String formatHtmlLink(Object url) {
+    return "<a href='" + url + "'>wheel</a>";
   }
 
   @Test
-  void eachRequestHasTheTokenAndNothingKeepsIt() throws Exception {
-    upload(server, DEMO, OTHER, CLOSED);
+  void sendsTokenWithEveryRequestButNeverStoresToken() throws Exception {
+    upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
 
-    assertThat(ends(0, sync("--wheels-from", address), "3 fetched")).doesNotContain(SECRET);
+    assertThat(assertExitCode(0, sync("--wheels-from", urlWithToken), "3 fetched"))
+        .doesNotContain(SECRET);
 
-    assertThat(server.requests()).allMatch(request -> QUERY.equals(request.query()));
-    world.shell("test -d ../empty; ! grep -r " + SECRET + " . ../empty");
+    assertThat(server.requests()).allMatch(request -> TOKEN_QUERY.equals(request.query()));
+    fixture.runShell("test -d ../empty; ! grep -r " + SECRET + " . ../empty");
   }
 
   @Test
-  void onlyLinksAndRedirectsBelowTheAddressGetTheToken() {
-    upload(server, DEMO, OTHER, CLOSED);
-    upload(elsewhere, OTHER);
+  void sendsTokenOnlyToUrlsUnderWheelhouseUrl() {
+    upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
+    upload(otherServer, OTHER_WHEEL);
     server
         .redirecting("/store/demo/", "/store/moved/demo/")
-        .page("/store/moved/demo/", "text/html", link(DEMO + "#top"))
-        .page("/store/other/", "text/html", link(OTHER + "?own"))
-        .redirecting("/store/other/" + OTHER, elsewhere.url("/store/" + OTHER).toString())
-        .page("/store/closed/", "text/html", link("../../store2/" + CLOSED));
+        .page("/store/moved/demo/", "text/html", formatHtmlLink(DEMO_WHEEL + "#top"))
+        .page("/store/other/", "text/html", formatHtmlLink(OTHER_WHEEL + "?own"))
+        .redirecting(
+            "/store/other/" + OTHER_WHEEL, otherServer.url("/store/" + OTHER_WHEEL).toString())
+        .page("/store/closed/", "text/html", formatHtmlLink("../../store2/" + CLOSED_SOURCE_WHEEL));
 
-    ends(0, sync("--no-build", "--wheels-from", address), "3 fetched");
+    assertExitCode(0, sync("--no-build", "--wheels-from", urlWithToken), "3 fetched");
 
     assertThat(server.requests())
         .map(request -> request.path() + "?" + request.query())
         .contains(
-            "/store/moved/demo/?" + QUERY,
-            "/store/moved/demo/" + DEMO + "?" + QUERY,
-            "/store/other/" + OTHER + "?own",
-            "/store2/" + CLOSED + "?");
-    assertThat(elsewhere.requests()).map(FakeIndex.Request::query).containsExactly("");
+            "/store/moved/demo/?" + TOKEN_QUERY,
+            "/store/moved/demo/" + DEMO_WHEEL + "?" + TOKEN_QUERY,
+            "/store/other/" + OTHER_WHEEL + "?own",
+            "/store2/" + CLOSED_SOURCE_WHEEL + "?");
+    assertThat(otherServer.requests()).map(FakeIndex.Request::query).containsExactly("");
   }
 
   @Test
-  void aListedWheelThatLacksTheTokenIsNotCalledAbsent() {
-    server.page("/store/demo/", "text/html", link("../../files/" + DEMO));
+  void explainsMissingTokenForLinkOutsideWheelhouseUrl() {
+    server.page("/store/demo/", "text/html", formatHtmlLink("../../files/" + DEMO_WHEEL));
 
-    ends(
+    assertExitCode(
         1,
-        sync("--no-build", "--wheels-from", address),
+        sync("--no-build", "--wheels-from", urlWithToken),
         "demo==1.0: no answer from",
         "only files below this address get its token");
   }
 
   @Test
-  void anAddressWithoutItsSchemeDoesNotShowABareToken() {
-    assertThat(ends(2, sync("--wheels-from", "127.0.0.1/files/?" + SECRET), "is no web address"))
+  void redactsTokenInUrlWithoutScheme() {
+    assertThat(
+            assertExitCode(
+                2, sync("--wheels-from", "127.0.0.1/files/?" + SECRET), "is no web address"))
         .doesNotContain(SECRET);
   }
 
   @Test
-  void theSettingTakesATokenAndNoReportShowsIt() throws Exception {
-    upload(server, DEMO, OTHER, CLOSED);
-    world.write("asaman.toml", "wheels-from = '" + address + "'\n" + world.read("asaman.toml"));
-    Path json = folder.resolve("report.json");
+  void redactsConfiguredTokenInEveryReportFormat() throws Exception {
+    upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
+    fixture.write(
+        "asaman.toml", "wheels-from = '" + urlWithToken + "'\n" + fixture.read("asaman.toml"));
+    Path json = tempDir.resolve("report.json");
 
-    ends(0, sync("--no-build"), "3 fetched");
-    assertThat(server.requests()).allMatch(request -> QUERY.equals(request.query()));
+    assertExitCode(0, sync("--no-build"), "3 fetched");
+    assertThat(server.requests()).allMatch(request -> TOKEN_QUERY.equals(request.query()));
 
     // The action puts the Markdown into the summary of its job.
     for (String format : new String[] {"text", "markdown", "sarif"}) {
       Commands.Result result =
-          world.files.run(
+          fixture.buildFixture.run(
               "verify",
-              world.app.resolve("requirements.txt").toString(),
+              fixture.projectDir.resolve("requirements.txt").toString(),
               "--quick",
               "--since=HEAD",
               "-v",
               "--format=" + format,
               "--json=" + json);
-      assertThat(ends(0, result) + Files.readString(json)).contains(store).doesNotContain(SECRET);
+      assertThat(assertExitCode(0, result) + Files.readString(json))
+          .contains(wheelhouseUrl)
+          .doesNotContain(SECRET);
     }
-    world.shell("! grep -r " + SECRET + " ../empty ../store");
+    fixture.runShell("! grep -r " + SECRET + " ../empty ../store");
   }
 
   @Test
-  void noErrorShowsTheToken() throws Exception {
-    String bare = address.replace("http://", "");
+  void redactsTokenInErrorMessages() throws Exception {
+    String urlWithoutScheme = urlWithToken.replace("http://", "");
     Stream.of(
-            sync("--wheel-from=" + address),
-            sync(address),
-            sync("--jobs", address),
-            sync("--output", "--wheels-from=" + address),
-            sync("--wheels-from", bare),
-            sync("--wheels-from", "file:" + bare),
-            sync("--wheels-from", "s3://" + bare),
-            sync("--wheels-from", "https:/" + bare),
-            sync("--wheels-from", "https://[" + bare),
-            world.files.run("sync", address),
-            world.files.run("verify", "--wheels-from=" + address))
-        .forEach(result -> assertThat(ends(2, result)).hasLineCount(1).doesNotContain(SECRET));
+            sync("--wheel-from=" + urlWithToken),
+            sync(urlWithToken),
+            sync("--jobs", urlWithToken),
+            sync("--output", "--wheels-from=" + urlWithToken),
+            sync("--wheels-from", urlWithoutScheme),
+            sync("--wheels-from", "file:" + urlWithoutScheme),
+            sync("--wheels-from", "s3://" + urlWithoutScheme),
+            sync("--wheels-from", "https:/" + urlWithoutScheme),
+            sync("--wheels-from", "https://[" + urlWithoutScheme),
+            fixture.buildFixture.run("sync", urlWithToken),
+            fixture.buildFixture.run("verify", "--wheels-from=" + urlWithToken))
+        .forEach(
+            result -> assertThat(assertExitCode(2, result)).hasLineCount(1).doesNotContain(SECRET));
 
-    SdistBuilder broken = new SdistBuilder("third", "1.0").backend("raise SystemExit(1)\n");
-    world.write(
+    SdistBuilder failingSdist = new SdistBuilder("third", "1.0").backend("raise SystemExit(1)\n");
+    fixture.write(
         "requirements.txt",
-        world.read("requirements.txt")
-            + pin(
+        fixture.read("requirements.txt")
+            + formatPinnedRequirement(
                 "third",
-                world.files.sdist(broken, "third", "1.0"),
-                world.files.wheel("third", "1.0")));
-    assertThat(ends(1, sync("--wheels-from", address), "to go on, run:", store + "?TOKEN"))
+                fixture.buildFixture.publishSdist(failingSdist, "third", "1.0"),
+                fixture.buildFixture.publishWheel("third", "1.0")));
+    assertThat(
+            assertExitCode(
+                1, sync("--wheels-from", urlWithToken), "to go on, run:", wheelhouseUrl + "?TOKEN"))
         .doesNotContain(SECRET);
   }
 
   @Test
-  void theReportOfABugLacksTheToken() throws Exception {
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    PrintStream stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
+  void redactsTokenInCrashReport() throws Exception {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
 
     new CommandLineRunner("asaman", new Console(Map.of(), stream, stream))
-        .bug(new IllegalStateException(new IllegalArgumentException("at index 7: " + address)));
+        .reportBug(
+            new IllegalStateException(new IllegalArgumentException("at index 7: " + urlWithToken)));
 
-    Path report = Path.of(printed.toString(StandardCharsets.UTF_8).strip().split(" with ", 2)[1]);
-    assertThat(report).content().contains(store).doesNotContain(SECRET);
+    Path report = Path.of(output.toString(StandardCharsets.UTF_8).strip().split(" with ", 2)[1]);
+    assertThat(report).content().contains(wheelhouseUrl).doesNotContain(SECRET);
     Files.delete(report);
   }
 
   @Test
-  void aWheelIsAbsentOnlyFromAServerThatHasServedSomething() {
-    String[] fetch = {"--no-build", "--wheels-from", address};
-    assertThat(ends(1, sync(fetch), "other==1.0: missing from " + store + ", or hidden without a"))
+  void reportsWheelAsAbsentOnlyIfAnotherRequestSucceeded() {
+    String[] fetchOptions = {"--no-build", "--wheels-from", urlWithToken};
+    assertThat(
+            assertExitCode(
+                1,
+                sync(fetchOptions),
+                "other==1.0: missing from " + wheelhouseUrl + ", or hidden without a"))
         .doesNotContain("absent", SECRET);
 
-    upload(server, OTHER);
-    assertThat(ends(1, sync(fetch), "demo==1.0: absent from " + store)).doesNotContain("hidden");
+    upload(server, OTHER_WHEEL);
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: absent from " + wheelhouseUrl))
+        .doesNotContain("hidden");
 
     server.remove("any").page("/store", "text/html", "");
-    assertThat(ends(1, sync(fetch), "demo==1.0: absent from " + store)).doesNotContain("hidden");
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: absent from " + wheelhouseUrl))
+        .doesNotContain("hidden");
   }
 }

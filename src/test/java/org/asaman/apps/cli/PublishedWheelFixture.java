@@ -28,13 +28,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// A folder, and an index that hosts a wheel beside the sdist that it was built of.
 final class PublishedWheelFixture implements AutoCloseable {
-  static final String WHEEL = "tool-1.0-py3-none-any.whl";
-  static final String INFO = "tool-1.0.dist-info/";
-  static final String NATIVE = "tool/_fast.cpython-311-x86_64-linux-gnu.so";
-  static final String BYTECODE = "tool/core.pyc";
+  static final String WHEEL_FILE_NAME = "tool-1.0-py3-none-any.whl";
+  static final String DIST_INFO_DIR = "tool-1.0.dist-info/";
+  static final String NATIVE_MODULE_PATH = "tool/_fast.cpython-311-x86_64-linux-gnu.so";
+  static final String BYTECODE_PATH = "tool/core.pyc";
 
   /// What is in the wheel beside `tool/__init__.py`.
-  private static final String FILES =
+  private static final String EXTRA_FILES_SCRIPT =
       """
       files["tool/core.py"] = "def pay(amount):\\n    return amount\\n"
       files["tool/long.py"] = "".join("a%%d = %%d\\n" %% (n, n) for n in range(300))
@@ -43,33 +43,34 @@ final class PublishedWheelFixture implements AutoCloseable {
       files["%s"] = "\\0bytecode\\n"
       files["%sentry_points.txt"] = "[console_scripts]\\ntool = tool.core:pay\\n"
       """
-          .formatted(NATIVE, BYTECODE, INFO);
+          .formatted(NATIVE_MODULE_PATH, BYTECODE_PATH, DIST_INFO_DIR);
 
-  private static final Map<String, Object> UPLOADED = Map.of("upload-time", "2024-03-01T00:00:00Z");
+  private static final Map<String, Object> UPLOAD_METADATA =
+      Map.of("upload-time", "2024-03-01T00:00:00Z");
   private static final JsonMapper JSON = new JsonMapper();
 
-  final Path folder;
+  final Path directory;
   final FakeIndex index = new FakeIndex();
   private final Commands commands;
-  private final byte[] honest;
+  private final byte[] originalWheel;
 
-  PublishedWheelFixture(Path folder) {
+  PublishedWheelFixture(Path directory) {
     System.setProperty("asaman.uv", Needed.uv().toString());
-    this.folder = folder;
-    this.commands = new Commands(folder, Optional.of(index), PublishedWheelFixture::program);
+    this.directory = directory;
+    this.commands = new Commands(directory, Optional.of(index), PublishedWheelFixture::runAsaman);
     try {
-      Path sdist = new Suspect("tool", FILES).write(folder);
-      index.add("tool", "tool-1.0.tar.gz", Files.readAllBytes(sdist), UPLOADED);
-      Commands.Result built =
-          run("-s", sdist.toString(), "--raw", "-o", folder.resolve("raw").toString());
-      assertThat(built.exitCode()).as(built.err()).isZero();
-      honest = Files.readAllBytes(folder.resolve("raw").resolve(WHEEL));
+      Path sdist = new Suspect("tool", EXTRA_FILES_SCRIPT).write(directory);
+      index.add("tool", "tool-1.0.tar.gz", Files.readAllBytes(sdist), UPLOAD_METADATA);
+      Commands.Result buildResult =
+          run("-s", sdist.toString(), "--raw", "-o", directory.resolve("raw").toString());
+      assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+      originalWheel = Files.readAllBytes(directory.resolve("raw").resolve(WHEEL_FILE_NAME));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  static int program(
+  static int runAsaman(
       Map<String, String> environment,
       java.io.PrintStream out,
       java.io.PrintStream err,
@@ -78,20 +79,21 @@ final class PublishedWheelFixture implements AutoCloseable {
   }
 
   /// The wheel as its backend wrote it.
-  byte[] honest() {
-    return honest.clone();
+  byte[] originalWheel() {
+    return originalWheel.clone();
   }
 
   /// Hosts a wheel from now on.
-  PublishedWheelFixture hosting(byte[] wheel) {
-    index.add("tool", WHEEL, wheel, UPLOADED);
+  PublishedWheelFixture publishWheel(byte[] wheel) {
+    index.add("tool", WHEEL_FILE_NAME, wheel, UPLOAD_METADATA);
     return this;
   }
 
   /// Writes a wheel into a folder beside the hosted one.
-  Path file(byte[] wheel) {
+  Path writeLocalWheel(byte[] wheel) {
     try {
-      return Files.write(Files.createDirectories(folder.resolve("given")).resolve(WHEEL), wheel);
+      return Files.write(
+          Files.createDirectories(directory.resolve("given")).resolve(WHEEL_FILE_NAME), wheel);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -103,24 +105,24 @@ final class PublishedWheelFixture implements AutoCloseable {
 
   /// Runs `asaman verify` with one interpreter, and has it tell all.
   Commands.Result verify(String... arguments) {
-    String[] all = new String[arguments.length + 8];
-    all[0] = "verify";
-    System.arraycopy(arguments, 0, all, 1, arguments.length);
-    int at = arguments.length + 1;
-    all[at++] = "--python";
-    all[at++] = python();
-    all[at++] = "-v";
-    all[at++] = "--recipes";
-    all[at++] = folder.resolve("recipes").toString();
-    all[at++] = "--json";
-    all[at] = folder.resolve("result.json").toString();
-    return run(all);
+    String[] allArguments = new String[arguments.length + 8];
+    allArguments[0] = "verify";
+    System.arraycopy(arguments, 0, allArguments, 1, arguments.length);
+    int nextIndex = arguments.length + 1;
+    allArguments[nextIndex++] = "--python";
+    allArguments[nextIndex++] = findPython();
+    allArguments[nextIndex++] = "-v";
+    allArguments[nextIndex++] = "--recipes";
+    allArguments[nextIndex++] = directory.resolve("recipes").toString();
+    allArguments[nextIndex++] = "--json";
+    allArguments[nextIndex] = directory.resolve("result.json").toString();
+    return run(allArguments);
   }
 
   /// The interpreter by its path: then no others are looked for.
-  static String python() {
-    for (String place : System.getenv("PATH").split(":")) {
-      Path python = Path.of(place, "python3");
+  static String findPython() {
+    for (String pathEntry : System.getenv("PATH").split(":")) {
+      Path python = Path.of(pathEntry, "python3");
       if (Files.isExecutable(python)) {
         return python.toString();
       }
@@ -129,22 +131,22 @@ final class PublishedWheelFixture implements AutoCloseable {
   }
 
   /// Writes the files of the wheel to where an installer would.
-  void install(Path packages) throws IOException {
-    for (Map.Entry<String, byte[]> file : files().entrySet()) {
-      Path place = packages.resolve(file.getKey());
-      Files.createDirectories(place.resolveSibling(""));
-      Files.write(place, file.getValue());
+  void install(Path sitePackages) throws IOException {
+    for (Map.Entry<String, byte[]> file : readWheelFiles().entrySet()) {
+      Path target = sitePackages.resolve(file.getKey());
+      Files.createDirectories(target.resolveSibling(""));
+      Files.write(target, file.getValue());
     }
   }
 
   /// The one result of the last run.
-  JsonNode result() {
-    return results().path(0);
+  JsonNode readFirstResult() {
+    return readResults().path(0);
   }
 
-  JsonNode results() {
+  JsonNode readResults() {
     try {
-      JsonNode json = JSON.readTree(Files.readString(folder.resolve("result.json")));
+      JsonNode json = JSON.readTree(Files.readString(directory.resolve("result.json")));
       assertThat(json.path("schema").asString()).isEqualTo("asaman/verify/1");
       return json.path("wheels");
     } catch (IOException e) {
@@ -153,28 +155,28 @@ final class PublishedWheelFixture implements AutoCloseable {
   }
 
   /// What is done to the files of a wheel.
-  interface Change {
-    void to(Map<String, byte[]> files);
+  interface WheelEdit {
+    void applyTo(Map<String, byte[]> files);
   }
 
   /// The wheel with a change, its RECORD forged to fit.
-  byte[] tampered(Change change) {
-    Map<String, byte[]> files = files();
-    change.to(files);
-    forgeRecord(files);
+  byte[] tamperAndUpdateRecord(WheelEdit edit) {
+    Map<String, byte[]> files = readWheelFiles();
+    edit.applyTo(files);
+    regenerateRecord(files);
     return zip(files);
   }
 
   /// The wheel with a change that its RECORD does not know.
-  byte[] tamperedOpenly(Change change) {
-    Map<String, byte[]> files = files();
-    change.to(files);
+  byte[] tamperWithoutUpdatingRecord(WheelEdit edit) {
+    Map<String, byte[]> files = readWheelFiles();
+    edit.applyTo(files);
     return zip(files);
   }
 
-  private Map<String, byte[]> files() {
+  private Map<String, byte[]> readWheelFiles() {
     Map<String, byte[]> files = new LinkedHashMap<>();
-    try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(honest))) {
+    try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(originalWheel))) {
       for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         files.put(entry.getName(), in.readAllBytes());
       }
@@ -184,15 +186,15 @@ final class PublishedWheelFixture implements AutoCloseable {
     return files;
   }
 
-  private static void forgeRecord(Map<String, byte[]> files) {
+  private static void regenerateRecord(Map<String, byte[]> files) {
     MessageDigest sha256 = Digest.newSha256();
     StringBuilder record = new StringBuilder();
-    files.remove(INFO + "RECORD");
+    files.remove(DIST_INFO_DIR + "RECORD");
     files.forEach((path, content) -> {
       String hash = Base64.getUrlEncoder().withoutPadding().encodeToString(sha256.digest(content));
       record.append(path + ",sha256=" + hash + "," + content.length + "\n");
     });
-    files.put(INFO + "RECORD", (record + INFO + "RECORD,,\n").getBytes(UTF_8));
+    files.put(DIST_INFO_DIR + "RECORD", (record + DIST_INFO_DIR + "RECORD,,\n").getBytes(UTF_8));
   }
 
   static byte[] zip(Map<String, byte[]> files) {

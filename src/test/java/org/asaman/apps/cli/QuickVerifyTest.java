@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.apps.cli.RepublishableReleaseFixture.Upload;
+import org.asaman.apps.cli.RepublishableReleaseFixture.IndexFile;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
@@ -19,200 +19,230 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 final class QuickVerifyTest {
-  private static final String PURE = "1.0-py3-none-any";
+  private static final String PURE_VERSION_AND_TAG = "1.0-py3-none-any";
 
-  @TempDir Path folder;
-  private RepublishableReleaseFixture world;
+  @TempDir Path tempDir;
+  private RepublishableReleaseFixture fixture;
 
   @BeforeEach
-  void open() throws IOException {
-    world = new RepublishableReleaseFixture(folder);
+  void setUp() throws IOException {
+    fixture = new RepublishableReleaseFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private Path publish(Upload... files) throws IOException {
-    world.publish(List.of(files));
-    return world.requirements("tool==1.0", List.of(files));
+  private Path publishAndPin(IndexFile... files) throws IOException {
+    fixture.publish(List.of(files));
+    return fixture.writeRequirements("tool==1.0", List.of(files));
   }
 
-  private Commands.Result verify(int exitCode, Object target, String... options)
+  private Commands.Result verifyExpectingExitCode(int exitCode, Object target, String... options)
       throws IOException {
-    Commands.Result run = world.verify(target, options);
-    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
-    return run;
+    Commands.Result result = fixture.verify(target, options);
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+    return result;
   }
 
-  private List<String> field(String pointer) {
-    return world.results().stream().map(wheel -> wheel.at(pointer).asString("")).toList();
+  private List<String> readResultFields(String jsonPointer) {
+    return fixture.readResults().stream().map(wheel -> wheel.at(jsonPointer).asString("")).toList();
   }
 
   @Test
-  void aTracedWheelPassesIsNoMatchAndIsRemembered() throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.HONEST));
-    verify(0, file, "--quick");
-    assertThat(field("/contents/result")).containsExactly("traced");
-    assertThat(field("/tries")).containsExactly("0");
-    List<JsonNode> first = world.results();
-    assertThat(first.getFirst().at("/contents/origins").toString()).contains("tool.py", "copied");
-    world.publish(List.of());
-    verify(0, file, "--quick", "--require", "repacked");
-    assertThat(world.results()).isEqualTo(first);
-    verify(1, file, "--quick", "--require", "match");
-    assertThat(verify(2, file, "--quick", "--sign", "key.pem").err())
+  void passesAndCachesWheelWhoseFilesAreAllInSdist() throws IOException {
+    Path file =
+        publishAndPin(
+            fixture.sdist,
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE));
+    verifyExpectingExitCode(0, file, "--quick");
+    assertThat(readResultFields("/contents/result")).containsExactly("traced");
+    assertThat(readResultFields("/tries")).containsExactly("0");
+    List<JsonNode> firstResults = fixture.readResults();
+    assertThat(firstResults.getFirst().at("/contents/origins").toString())
+        .contains("tool.py", "copied");
+    fixture.publish(List.of());
+    verifyExpectingExitCode(0, file, "--quick", "--require", "repacked");
+    assertThat(fixture.readResults()).isEqualTo(firstResults);
+    verifyExpectingExitCode(1, file, "--quick", "--require", "match");
+    assertThat(verifyExpectingExitCode(2, file, "--quick", "--sign", "key.pem").err())
         .contains("no rebuild to sign");
   }
 
   @ParameterizedTest
   @CsvSource({"unexplained, 0", "differs, 0", "unknown, 1", "traced, 1"})
-  void exceptionsCoverAnUnexplainedWheel(String allowed, int exitCode) throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED));
+  void passesModifiedWheelOnlyWithMatchingAllowEntry(String allowedResult, int exitCode)
+      throws IOException {
+    Path file =
+        publishAndPin(
+            fixture.sdist,
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.TAMPERED_MODULE));
     Files.writeString(
         file.resolveSibling("pyproject.toml"),
         "[tool.asaman.verify]\nallow = [{ package = 'tool==1.0', result = '"
-            + allowed
+            + allowedResult
             + "', reason = 'read' }]\n");
-    verify(exitCode, file, "--quick");
-    assertThat(field("/contents/result")).containsExactly("unexplained");
+    verifyExpectingExitCode(exitCode, file, "--quick");
+    assertThat(readResultFields("/contents/result")).containsExactly("unexplained");
   }
 
   @ParameterizedTest
   @CsvSource({"any-x86_64_v3, 0, the wheel variant", "any.other-v3, 1, has an invalid name"})
-  void aWheelVariantDoesNotSpoilItsSibling(String end, int exitCode, String words)
-      throws IOException {
-    Upload variant =
-        world
-            .wheel(PURE, RepublishableReleaseFixture.MARKED)
-            .named("tool-1.0-py3-none-" + end + ".whl");
+  void verifiesRegularWheelPublishedAlongsideWheelVariant(
+      String fileNameSuffix, int exitCode, String expectedMessage) throws IOException {
+    IndexFile variant =
+        fixture
+            .createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.TAMPERED_MODULE)
+            .withName("tool-1.0-py3-none-" + fileNameSuffix + ".whl");
     Path file =
-        publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.HONEST), variant);
-    assertThat(verify(exitCode, file, "--quick").out()).contains(words, variant.name());
-    assertThat(field("/outcome")).contains("traced");
+        publishAndPin(
+            fixture.sdist,
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE),
+            variant);
+    assertThat(verifyExpectingExitCode(exitCode, file, "--quick").out())
+        .contains(expectedMessage, variant.name());
+    assertThat(readResultFields("/outcome")).contains("traced");
   }
 
   @Test
-  void readsSettingsInTomlOfVersionOnePointOne() throws IOException {
+  void acceptsMultilineInlineTableInPyproject() throws IOException {
     SdistBuilder source =
-        new SdistBuilder("tool", "1.0").file("tool.py", RepublishableReleaseFixture.HONEST);
+        new SdistBuilder("tool", "1.0").file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE);
     source.file(
         "pyproject.toml",
         source.files().get("pyproject.toml") + "\n[tool.other]\na = {\n b = 1,\n}\n");
-    verify(
+    verifyExpectingExitCode(
         0,
-        publish(world.sdist(source), world.wheel(PURE, RepublishableReleaseFixture.HONEST)),
+        publishAndPin(
+            fixture.createSdist(source),
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE)),
         "--quick");
   }
 
   @Test
-  void aFullRunAnnouncesAFindingAndBuildsOnce() throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED));
-    assertThat(verify(1, file).err())
+  void reportsQuickCheckFindingBeforeRebuilding() throws IOException {
+    Path file =
+        publishAndPin(
+            fixture.sdist,
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.TAMPERED_MODULE));
+    assertThat(verifyExpectingExitCode(1, file).err())
         .containsSubsequence("tool 1.0 is unexplained so far", "differs tool");
-    assertThat(field("/tries")).containsExactly("1");
-    assertThat(verify(1, file, "--quick").out()).contains("unexplained tool");
+    assertThat(readResultFields("/tries")).containsExactly("1");
+    assertThat(verifyExpectingExitCode(1, file, "--quick").out()).contains("unexplained tool");
   }
 
   @Test
-  void allPlatformsTakesOtherWheelsAndPackagesBehindMarkers() throws IOException {
-    Upload here = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
-    Upload windows = world.wheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.MARKED);
-    List<Upload> wheels = List.of(here, windows);
+  void checksWindowsWheelsWithAllPlatformsOption() throws IOException {
+    IndexFile pureWheel =
+        fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE);
+    IndexFile windowsWheel =
+        fixture.createWheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.TAMPERED_MODULE);
+    List<IndexFile> wheels = List.of(pureWheel, windowsWheel);
     String marker = "os_name == 'nt' and python_version < '3.10'";
     for (Path file :
         List.of(
-            publish(world.sdist, here, windows),
-            world.requirements("tool==1.0; " + marker, wheels),
-            world.uvLock(wheels, "", marker))) {
-      verify(0, file, "--quick");
-      verify(1, file, "--quick", "--all-platforms");
-      assertThat(field("/contents/result")).containsExactly("unexplained", "traced");
+            publishAndPin(fixture.sdist, pureWheel, windowsWheel),
+            fixture.writeRequirements("tool==1.0; " + marker, wheels),
+            fixture.writeUvLock(wheels, "", marker))) {
+      verifyExpectingExitCode(0, file, "--quick");
+      verifyExpectingExitCode(1, file, "--quick", "--all-platforms");
+      assertThat(readResultFields("/contents/result")).containsExactly("unexplained", "traced");
     }
     assertThat(
-            verify(
+            verifyExpectingExitCode(
                     0,
-                    world.uvLock(wheels, "", marker),
+                    fixture.writeUvLock(wheels, "", marker),
                     "--quick",
                     "--all-platforms",
                     "--since",
-                    world.uvLock(wheels, "", marker).toString())
+                    fixture.writeUvLock(wheels, "", marker).toString())
                 .out())
         .contains("1 package unchanged")
         .doesNotContain("markers");
-    verify(0, world.uvLock(wheels, "docs", marker), "--quick", "--all-platforms");
-    verify(1, world.requirements("tool==1.0", wheels), "--all-platforms");
-    assertThat(field("/tries").stream().map("0"::equals)).containsExactly(true, false);
+    verifyExpectingExitCode(
+        0, fixture.writeUvLock(wheels, "docs", marker), "--quick", "--all-platforms");
+    verifyExpectingExitCode(1, fixture.writeRequirements("tool==1.0", wheels), "--all-platforms");
+    assertThat(readResultFields("/tries").stream().map("0"::equals)).containsExactly(true, false);
   }
 
   @Test
-  void aLockedWheelThatTheIndexLacksFailsForAllPlatforms() throws IOException {
-    Upload here = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
-    world.publish(List.of(world.sdist, here));
+  void failsAllPlatformsCheckWhenIndexLacksLockedWheel() throws IOException {
+    IndexFile pureWheel =
+        fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE);
+    fixture.publish(List.of(fixture.sdist, pureWheel));
     Path lock =
-        world.uvLock(
+        fixture.writeUvLock(
             List.of(
-                here, world.wheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.MARKED)),
+                pureWheel,
+                fixture.createWheel(
+                    "1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.TAMPERED_MODULE)),
             "",
             "os_name != 'nt'");
-    verify(0, lock, "--quick");
-    verify(1, lock, "--quick", "--all-platforms");
+    verifyExpectingExitCode(0, lock, "--quick");
+    verifyExpectingExitCode(1, lock, "--quick", "--all-platforms");
   }
 
   @Test
-  void aLocalWheelMustBeThePublishedFile() throws IOException {
-    Upload wheel = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
-    Path file = Files.write(folder.resolve(wheel.name()), wheel.content());
-    world.publish(List.of(world.sdist, wheel));
-    verify(0, file, "--quick");
-    world.publish(List.of(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED)));
-    assertThat(verify(1, file, "--quick").out()).contains("is not the published wheel");
+  void rejectsLocalWheelThatDiffersFromPublishedWheel() throws IOException {
+    IndexFile wheel =
+        fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE);
+    Path file = Files.write(tempDir.resolve(wheel.name()), wheel.content());
+    fixture.publish(List.of(fixture.sdist, wheel));
+    verifyExpectingExitCode(0, file, "--quick");
+    fixture.publish(
+        List.of(
+            fixture.sdist,
+            fixture.createWheel(
+                PURE_VERSION_AND_TAG, RepublishableReleaseFixture.TAMPERED_MODULE)));
+    assertThat(verifyExpectingExitCode(1, file, "--quick").out())
+        .contains("is not the published wheel");
   }
 
   @Test
-  void anEarlierRebuildExplainsARenamedModule() throws IOException {
+  void acceptsRenamedModuleWhenCachedRebuildMatches() throws IOException {
     Path file =
-        publish(
-            world.sdist(new SdistBuilder("tool", "1.0")),
-            world.wheel(PURE, RepublishableReleaseFixture.HONEST));
-    verify(1, file, "--quick");
-    verify(0, file);
-    verify(0, file, "--quick");
-    assertThat(field("/contents/result")).containsExactly("unexplained");
+        publishAndPin(
+            fixture.createSdist(new SdistBuilder("tool", "1.0")),
+            fixture.createWheel(PURE_VERSION_AND_TAG, RepublishableReleaseFixture.CLEAN_MODULE));
+    verifyExpectingExitCode(1, file, "--quick");
+    verifyExpectingExitCode(0, file);
+    verifyExpectingExitCode(0, file, "--quick");
+    assertThat(readResultFields("/contents/result")).containsExactly("unexplained");
   }
 
   @ParameterizedTest
   @CsvSource({"42, 1, 0", "42, 2, 1", "43, 2, 1"})
-  void trustedRebuildsCountAndAQuickResultIsNoVote(int answer, int quorum, int exitCode)
+  void countsSignedRebuildsButNotQuickCheckTowardQuorum(int answer, int quorum, int exitCode)
       throws IOException {
     // With 42 only a rebuild explains the wheel. With 43 it is traced, and a rebuild differs.
     String module = "answer = " + answer + "\n";
-    Upload sdist = world.sdist(new SdistBuilder("tool", "1.0").file("tool.py", "answer = 43\n"));
-    List<Upload> files = List.of(sdist, world.wheel(PURE, module));
-    world.publish(files);
+    IndexFile sdist =
+        fixture.createSdist(new SdistBuilder("tool", "1.0").file("tool.py", "answer = 43\n"));
+    List<IndexFile> files = List.of(sdist, fixture.createWheel(PURE_VERSION_AND_TAG, module));
+    fixture.publish(files);
     SigningKey key = SigningKey.generate();
-    Path secret =
-        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.toPem(new char[0]));
-    Path evidence = folder.resolve("lab");
-    verify(
+    Path privateKeyFile =
+        Files.writeString(Files.createTempFile(tempDir, "key", ".pem"), key.toPem(new char[0]));
+    Path attestationDirectory = tempDir.resolve("lab");
+    verifyExpectingExitCode(
         answer == 42 ? 0 : 1,
         "tool==1.0",
         "--sign",
-        secret.toString(),
+        privateKeyFile.toString(),
         "--evidence",
-        evidence.toString());
-    try (RepublishableReleaseFixture other =
-        new RepublishableReleaseFixture(Files.createDirectory(folder.resolve("other")))) {
-      other.publish(files);
-      Path file = other.requirements("tool==1.0", files);
+        attestationDirectory.toString());
+    try (RepublishableReleaseFixture consumerFixture =
+        new RepublishableReleaseFixture(Files.createDirectory(tempDir.resolve("other")))) {
+      consumerFixture.publish(files);
+      Path file = consumerFixture.writeRequirements("tool==1.0", files);
       Files.writeString(
           file.resolveSibling("pyproject.toml"),
           "[tool.asaman.trust]\nquorum = %d\nbuilder = [{ name = 'lab', key = '%s', evidence = '%s' }]\n"
-              .formatted(quorum, key.verifyingKey(), evidence));
-      Commands.Result run = other.verify(file, "--quick");
-      assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
-      assertThat(other.results().getFirst().at("/contents/result").asString())
+              .formatted(quorum, key.verifyingKey(), attestationDirectory));
+      Commands.Result result = consumerFixture.verify(file, "--quick");
+      assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
+      assertThat(consumerFixture.readResults().getFirst().at("/contents/result").asString())
           .isEqualTo(answer == 42 ? "unexplained" : "traced");
     }
   }

@@ -18,58 +18,64 @@ import org.junit.jupiter.api.io.TempDir;
 /// python-dateutil 2.8.2 was built with a setuptools that cannot run on Python 3.12.
 class RebuildNeedsOlderPythonTest {
   @Test
-  void toolsThatNeedAnAbsentPythonAccuseNobody(@TempDir Path folder) throws IOException {
+  void reportsUnknownWhenBuildToolsNeedOlderPython(@TempDir Path tempDir) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     try (FakeIndex index = new FakeIndex()) {
       // The old tool fails on this Python, and the new one generates another line.
       index.add(
           "maker",
           "maker-1-py3-none-any.whl",
-          wheel("maker", "1", "import no_longer_in_python\n"),
-          uploaded("2019"));
+          createWheel("maker", "1", "import no_longer_in_python\n"),
+          createUploadMetadata("2019"));
       index.add(
           "maker",
           "maker-2-py3-none-any.whl",
-          wheel("maker", "2", "line = 'new = 1'\n"),
-          uploaded("2020"));
+          createWheel("maker", "2", "line = 'new = 1'\n"),
+          createUploadMetadata("2020"));
       Path sdist =
           new SdistBuilder("tool", "1")
               .file(
                   "pyproject.toml",
                   "[build-system]\nrequires = ['maker']\nbuild-backend = 'own'\nbackend-path = ['backend']\n")
               .backend("import maker\nwith open('module.py', 'w') as out: out.write(maker.line)\n")
-              .write(folder);
-      index.add("tool", "tool-1.tar.gz", Files.readAllBytes(sdist), uploaded("2019"));
+              .write(tempDir);
+      index.add("tool", "tool-1.tar.gz", Files.readAllBytes(sdist), createUploadMetadata("2019"));
       index.add(
           "tool",
           "tool-1-py3-none-any.whl",
-          wheel("tool", "1", "old = 1"),
+          createWheel("tool", "1", "old = 1"),
           Map.of("upload-time", "2019-12-01T00:00:00Z"));
       Commands.Result result =
-          new Commands(folder, Optional.of(index), PublishedWheelFixture::program)
-              .run("verify", "tool==1", "--python", PublishedWheelFixture.python(), "--tries", "2");
+          new Commands(tempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
+              .run(
+                  "verify",
+                  "tool==1",
+                  "--python",
+                  PublishedWheelFixture.findPython(),
+                  "--tries",
+                  "2");
       assertThat(result.out()).contains("1 unknown", "as new as yours; run uv python install 3.8");
       assertThat(result.exitCode()).isEqualTo(1);
     }
   }
 
-  private static Map<String, Object> uploaded(String year) {
+  private static Map<String, Object> createUploadMetadata(String year) {
     return Map.of("upload-time", year + "-06-01T00:00:00Z", "core-metadata", false);
   }
 
-  private static byte[] wheel(String name, String version, String module) {
-    String info = name + "-" + version + ".dist-info/";
+  private static byte[] createWheel(String name, String version, String moduleSource) {
+    String distInfoDir = name + "-" + version + ".dist-info/";
     return PublishedWheelFixture.zip(
         Map.of(
             name + ".py",
-            module.getBytes(UTF_8),
-            info + "METADATA",
+            moduleSource.getBytes(UTF_8),
+            distInfoDir + "METADATA",
             "Metadata-Version: 2.1\nName: %s\nVersion: %s\n"
                 .formatted(name, version)
                 .getBytes(UTF_8),
-            info + "WHEEL",
+            distInfoDir + "WHEEL",
             "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n".getBytes(UTF_8),
-            info + "RECORD",
+            distInfoDir + "RECORD",
             new byte[0]));
   }
 }

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RebuildRecipeFinderTest {
-  private static final Map<String, Object> UPLOADED =
+  private static final Map<String, Object> UPLOAD_METADATA =
       Map.of("upload-time", "2024-03-01T00:00:00Z", "core-metadata", false);
 
   /// Copies the wheel that the installed setuptools brings.
-  private static final String BACKEND =
+  private static final String BACKEND_SCRIPT =
       """
       import os, shutil, setuptools
       def build_wheel(folder, config_settings=None, metadata_directory=None):
@@ -34,63 +34,70 @@ final class RebuildRecipeFinderTest {
     "no tool has the style, 69, 68, 'a,b', match, 2",
     "requirements are in another order, 60, 69, 'b,a', repacked, 1"
   })
-  void startsWithTheToolThatTheMetadataPointsTo(
+  void triesSetuptoolsVersionImpliedByMetadataFirst(
       String title,
-      String right,
-      String wrong,
+      String matchingVersion,
+      String mismatchingVersion,
       String requires,
-      String result,
-      int tries,
-      @TempDir Path folder)
+      String expectedResult,
+      int expectedAttempts,
+      @TempDir Path tempDir)
       throws IOException {
-    try (PublishedWheelFixture world = new PublishedWheelFixture(folder)) {
-      addTool(world, "wheel", "0.37.1", new byte[0]);
-      addTool(world, "setuptools", right, old("UNKNOWN", requires));
-      addTool(world, "setuptools", wrong, old("any", requires));
+    try (PublishedWheelFixture fixture = new PublishedWheelFixture(tempDir)) {
+      addTool(fixture, "wheel", "0.37.1", new byte[0]);
+      addTool(fixture, "setuptools", matchingVersion, createLegacyWheel("UNKNOWN", requires));
+      addTool(fixture, "setuptools", mismatchingVersion, createLegacyWheel("any", requires));
       Path sdist =
           new SdistBuilder("old", "1")
               .file(
                   "pyproject.toml",
                   "[build-system]\nrequires = ['setuptools', 'wheel']\nbuild-backend = 'own'\nbackend-path = ['backend']\n")
-              .file("backend/own.py", BACKEND)
-              .write(folder);
-      world.index.add("old", "old-1.tar.gz", Files.readAllBytes(sdist), UPLOADED);
-      world.index.add(
+              .file("backend/own.py", BACKEND_SCRIPT)
+              .write(tempDir);
+      fixture.index.add("old", "old-1.tar.gz", Files.readAllBytes(sdist), UPLOAD_METADATA);
+      fixture.index.add(
           "old",
           "old-1-py3-none-any.whl",
-          old("UNKNOWN", "a,b"),
+          createLegacyWheel("UNKNOWN", "a,b"),
           Map.of("upload-time", "2024-03-02T00:00:00Z"));
-      Commands.Result run = world.verify("old==1");
-      assertThat(world.result().path("result").asString()).as(run.out()).isEqualTo(result);
-      assertThat(world.result().path("tries").asInt()).as(title).isEqualTo(tries);
+      Commands.Result verifyResult = fixture.verify("old==1");
+      assertThat(fixture.readFirstResult().path("result").asString())
+          .as(verifyResult.out())
+          .isEqualTo(expectedResult);
+      assertThat(fixture.readFirstResult().path("tries").asInt())
+          .as(title)
+          .isEqualTo(expectedAttempts);
     }
   }
 
   private static void addTool(
-      PublishedWheelFixture world, String name, String version, byte[] data) {
-    world.index.add(
-        name, name + "-" + version + "-py3-none-any.whl", wheel(name, version, "", data), UPLOADED);
+      PublishedWheelFixture fixture, String name, String version, byte[] data) {
+    fixture.index.add(
+        name,
+        name + "-" + version + "-py3-none-any.whl",
+        createWheel(name, version, "", data),
+        UPLOAD_METADATA);
   }
 
-  private static byte[] old(String platform, String requires) {
+  private static byte[] createLegacyWheel(String platform, String requires) {
     String fields = "Platform: " + platform + ("," + requires).replace(",", "\nRequires-Dist: ");
-    return wheel("old", "1", fields + "\n", new byte[0]);
+    return createWheel("old", "1", fields + "\n", new byte[0]);
   }
 
-  private static byte[] wheel(String name, String version, String fields, byte[] data) {
-    String info = name + "-" + version + ".dist-info/";
+  private static byte[] createWheel(String name, String version, String fields, byte[] data) {
+    String distInfoDir = name + "-" + version + ".dist-info/";
     String metadata = "Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n";
-    String wheel =
+    String wheelMetadata =
         "Wheel-Version: 1.0\nGenerator: bdist_wheel (0.37.1)\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
     return PublishedWheelFixture.zip(
         Map.of(
             name + "/data",
             data,
-            info + "METADATA",
+            distInfoDir + "METADATA",
             (metadata + fields).getBytes(UTF_8),
-            info + "WHEEL",
-            wheel.getBytes(UTF_8),
-            info + "RECORD",
+            distInfoDir + "WHEEL",
+            wheelMetadata.getBytes(UTF_8),
+            distInfoDir + "RECORD",
             new byte[0]));
   }
 }

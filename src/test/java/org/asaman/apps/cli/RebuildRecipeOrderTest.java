@@ -13,9 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The second try goes to the recipe that explains what differed in the first.
 final class RebuildRecipeOrderTest {
-  private static final String WHEEL = "fast-1.0-py3-none-any.whl";
+  private static final String WHEEL_FILE_NAME = "fast-1.0-py3-none-any.whl";
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @ParameterizedTest
   @CsvSource(
@@ -25,30 +25,47 @@ final class RebuildRecipeOrderTest {
           if os.getenv('USE_SPEEDUPS'): files['_fast.so'] = 'code' | files['_fast.so'] = 'code'
           files['_version.py'] = os.environ['SOURCE_DATE_EPOCH']   | files['_version.py'] = '1704067201'
           """)
-  void matchesInTwoTries(String source, String publisher) throws IOException {
-    try (var world = new PublishedWheelFixture(folder)) {
-      Path raw = folder.resolve("published");
-      var built = world.run("-s", sdist(publisher).toString(), "--raw", "-o", raw.toString());
-      assertThat(built.exitCode()).as(built.err()).isZero();
-      Map<String, Object> uploaded = Map.of("upload-time", "2024-03-01T00:00:00Z");
-      world.index.add("fast", WHEEL, Files.readAllBytes(raw.resolve(WHEEL)), uploaded);
-      world.index.add("fast", "fast-1.0.tar.gz", Files.readAllBytes(sdist(source)), uploaded);
+  void reproducesPublishedWheelOnSecondAttempt(String sdistBackendLine, String publisherBackendLine)
+      throws IOException {
+    try (var fixture = new PublishedWheelFixture(tempDir)) {
+      Path publishedWheelDir = tempDir.resolve("published");
+      var buildResult =
+          fixture.run(
+              "-s",
+              writeSdist(publisherBackendLine).toString(),
+              "--raw",
+              "-o",
+              publishedWheelDir.toString());
+      assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+      Map<String, Object> uploadMetadata = Map.of("upload-time", "2024-03-01T00:00:00Z");
+      fixture.index.add(
+          "fast",
+          WHEEL_FILE_NAME,
+          Files.readAllBytes(publishedWheelDir.resolve(WHEEL_FILE_NAME)),
+          uploadMetadata);
+      fixture.index.add(
+          "fast",
+          "fast-1.0.tar.gz",
+          Files.readAllBytes(writeSdist(sdistBackendLine)),
+          uploadMetadata);
 
-      var result = world.verify("fast==1.0", "--tries", "2");
+      var result = fixture.verify("fast==1.0", "--tries", "2");
 
-      assertThat(world.result().path("result").asString()).as(result.out()).isEqualTo("match");
-      assertThat(world.result().path("tries").asInt()).isEqualTo(2);
+      assertThat(fixture.readFirstResult().path("result").asString())
+          .as(result.out())
+          .isEqualTo("match");
+      assertThat(fixture.readFirstResult().path("tries").asInt()).isEqualTo(2);
     }
   }
 
-  private Path sdist(String line) {
+  private Path writeSdist(String backendLine) {
     var sdist = new SdistBuilder("fast", "1.0").file("setup.py", "SWITCH = 'USE_SPEEDUPS'\n");
     String backend =
         sdist
             .files()
             .getOrDefault("backend/own.py", "")
-            .replace("record = \"\"", line + "\n    record = \"\"")
+            .replace("record = \"\"", backendLine + "\n    record = \"\"")
             .replace("writestr(path,", "writestr(zipfile.ZipInfo(path, (2024, 1, 1, 0, 0, 0)),");
-    return sdist.file("backend/own.py", backend).write(folder);
+    return sdist.file("backend/own.py", backend).write(tempDir);
   }
 }

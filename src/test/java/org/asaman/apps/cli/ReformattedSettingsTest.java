@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ final class ReformattedSettingsTest {
       ]
       verify.repository-hosts = ["a.example.org", "b.example.org"]
       """;
-  private static final String UV =
+  private static final String UV_SETTINGS =
       """
       build-constraint-dependencies = ["tool<9", "closed<9"]
       no-binary-package = ["b", "a"]
@@ -51,7 +51,7 @@ final class ReformattedSettingsTest {
       extra-build-variables = { demo = { D = "1", C = "2" } }
       config-settings = { d = ["y", "x"], c = "1" }
       """;
-  private static final String SORTED_UV =
+  private static final String SORTED_UV_SETTINGS =
       """
       build-constraint-dependencies = ["closed<9", "tool<9"]
       config-settings = { c = "1", d = ["y", "x"] }
@@ -61,58 +61,65 @@ final class ReformattedSettingsTest {
       no-binary-package = ["a", "b"]
       """;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
-  void onlyAnOrderWithMeaningOutdatesTheLock() throws Exception {
-    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
-      String table = world.read("asaman.toml");
-      world.write("asaman.toml", table + SETTINGS);
-      world.write("uv.toml", UV);
-      ends(0, world.sync());
-      world.commit();
-      world.write("asaman.toml", SORTED_SETTINGS + table);
-      world.write("uv.toml", SORTED_UV);
-      assertNothingChanges(world);
+  void keepsLockValidAfterSortingUnorderedSettings() throws Exception {
+    try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
+      String syncTable = fixture.read("asaman.toml");
+      fixture.write("asaman.toml", syncTable + SETTINGS);
+      fixture.write("uv.toml", UV_SETTINGS);
+      assertExitCode(0, fixture.sync());
+      fixture.commit();
+      fixture.write("asaman.toml", SORTED_SETTINGS + syncTable);
+      fixture.write("uv.toml", SORTED_UV_SETTINGS);
+      assertNothingChanges(fixture);
 
-      world.shell("rm wheels/*.whl");
-      ends(0, world.sync());
-      world.shell("git diff --exit-code");
+      fixture.runShell("rm wheels/*.whl");
+      assertExitCode(0, fixture.sync());
+      fixture.runShell("git diff --exit-code");
 
       for (String file : List.of("asaman.toml", "uv.toml")) {
-        world.reset();
-        world.write(file, world.read(file).replace("\"y\", \"x\"", "\"x\", \"y\""));
-        ends(1, world.sync("--locked"), "settings");
+        fixture.reset();
+        fixture.write(file, fixture.read(file).replace("\"y\", \"x\"", "\"x\", \"y\""));
+        assertExitCode(1, fixture.sync("--locked"), "settings");
       }
     }
   }
 
   @Test
-  void acceptsAndKeepsAByteOrderMarkAndCrlf() throws Exception {
-    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
-      world.write("pyproject.toml", "[project]\nname = 'app'\nversion = '1'\n");
-      world.write("uv.toml", "pip = {\n  custom-compile-command = \"\\e\\x41\",\n}\n");
-      world.commit();
+  void preservesByteOrderMarkAndCrlfInSettings() throws Exception {
+    try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
+      fixture.write("pyproject.toml", "[project]\nname = 'app'\nversion = '1'\n");
+      fixture.write("uv.toml", "pip = {\n  custom-compile-command = \"\\e\\x41\",\n}\n");
+      fixture.commit();
       for (String file :
-          List.of("asaman.toml", "pyproject.toml", "uv.toml", "requirements.txt", LOCK, VERIFIED)) {
-        world.write(file, "\uFEFF" + world.read(file).strip().replace("\n", "\r\n"));
+          List.of(
+              "asaman.toml",
+              "pyproject.toml",
+              "uv.toml",
+              "requirements.txt",
+              LOCK_FILE,
+              VERIFIED_REQUIREMENTS)) {
+        fixture.write(file, "\uFEFF" + fixture.read(file).strip().replace("\n", "\r\n"));
       }
-      assertNothingChanges(world);
+      assertNothingChanges(fixture);
 
-      String settings = world.read("asaman.toml");
-      ends(0, world.sync("--only-binary", "demo"));
-      assertThat(world.read("asaman.toml"))
+      String settings = fixture.read("asaman.toml");
+      assertExitCode(0, fixture.sync("--only-binary", "demo"));
+      assertThat(fixture.read("asaman.toml"))
           .isEqualTo(settings.replace("\"closed\"", "\"closed\", \"demo\""));
     }
   }
 
-  private static void assertNothingChanges(SyncedProjectFixture world) throws Exception {
-    world.commit();
-    ends(0, world.sync("--locked"), "3 kept");
-    ends(0, world.sync(), "3 kept");
-    world.shell("git diff --exit-code");
-    ends(0, world.generate("--check"));
-    ends(0, world.verify(), "2 of 2 wheels match");
-    assertThat(ends(0, world.verify("--since", "HEAD~"))).doesNotContain("match", "warning");
+  private static void assertNothingChanges(SyncedProjectFixture fixture) throws Exception {
+    fixture.commit();
+    assertExitCode(0, fixture.sync("--locked"), "3 kept");
+    assertExitCode(0, fixture.sync(), "3 kept");
+    fixture.runShell("git diff --exit-code");
+    assertExitCode(0, fixture.generate("--check"));
+    assertExitCode(0, fixture.verify(), "2 of 2 wheels match");
+    assertThat(assertExitCode(0, fixture.verify("--since", "HEAD~")))
+        .doesNotContain("match", "warning");
   }
 }

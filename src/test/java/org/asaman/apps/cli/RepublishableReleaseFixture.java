@@ -26,23 +26,23 @@ import tools.jackson.databind.json.JsonMapper;
 /// An index whose one project, `tool`, can be published again and again. One store keeps the
 /// builds.
 final class RepublishableReleaseFixture implements AutoCloseable {
-  static final String HONEST = "answer = 42\n";
-  static final String MARKED = HONEST + "print('not in the source')\n";
+  static final String CLEAN_MODULE = "answer = 42\n";
+  static final String TAMPERED_MODULE = CLEAN_MODULE + "print('not in the source')\n";
 
   /// A file on the index.
   ///
   /// @param attributes those of its link, such as `data-yanked`
-  record Upload(String name, byte[] content, String statedHash, String attributes) {
-    Upload(String name, byte[] content) {
+  record IndexFile(String name, byte[] content, String statedHash, String attributes) {
+    IndexFile(String name, byte[] content) {
       this(name, content, FakeIndex.sha256(content), "");
     }
 
-    Upload with(String other) {
-      return new Upload(name, content, statedHash, other);
+    IndexFile withAttributes(String newAttributes) {
+      return new IndexFile(name, content, statedHash, newAttributes);
     }
 
-    Upload named(String other) {
-      return new Upload(other, content, statedHash, attributes);
+    IndexFile withName(String newName) {
+      return new IndexFile(newName, content, statedHash, attributes);
     }
 
     boolean isWheel() {
@@ -51,70 +51,74 @@ final class RepublishableReleaseFixture implements AutoCloseable {
   }
 
   final FakeIndex index = new FakeIndex();
-  final String python;
-  final String minor;
-  final String machine;
-  final Upload sdist;
-  final Upload localSdist;
-  private final Path folder;
+  final String pythonPath;
+  final String pythonMinorVersion;
+  final String architecture;
+  final IndexFile sdist;
+  final IndexFile localVersionSdist;
+  private final Path directory;
   final Commands commands;
 
   /// More environment variables for the program.
-  final Map<String, String> variables = new HashMap<>();
+  final Map<String, String> extraEnvironment = new HashMap<>();
 
-  RepublishableReleaseFixture(Path folder) throws IOException {
+  RepublishableReleaseFixture(Path directory) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
-    this.folder = folder;
+    this.directory = directory;
     commands =
         new Commands(
-            folder,
+            directory,
             Optional.of(index),
             (environment, out, err, arguments) -> {
-              Map<String, String> all = new HashMap<>(environment);
-              all.putAll(variables);
-              return PublishedWheelFixture.program(all, out, err, arguments);
+              Map<String, String> mergedEnvironment = new HashMap<>(environment);
+              mergedEnvironment.putAll(extraEnvironment);
+              return PublishedWheelFixture.runAsaman(mergedEnvironment, out, err, arguments);
             });
     String script =
         "import os, sys; print(sys.executable, sys.version_info[1], os.uname()[4], sep='\\n')";
-    try (BufferedReader answer =
-        new ProcessBuilder(PublishedWheelFixture.python(), "-c", script).start().inputReader()) {
-      python = answer.readLine();
-      minor = answer.readLine();
-      machine = answer.readLine();
+    try (BufferedReader pythonOutput =
+        new ProcessBuilder(PublishedWheelFixture.findPython(), "-c", script)
+            .start()
+            .inputReader()) {
+      pythonPath = pythonOutput.readLine();
+      pythonMinorVersion = pythonOutput.readLine();
+      architecture = pythonOutput.readLine();
     }
-    sdist = sdist(new SdistBuilder("tool", "1.0").file("tool.py", HONEST));
-    localSdist = sdist(new SdistBuilder("tool", "1.0+local"));
+    sdist = createSdist(new SdistBuilder("tool", "1.0").file("tool.py", CLEAN_MODULE));
+    localVersionSdist = createSdist(new SdistBuilder("tool", "1.0+local"));
   }
 
-  Upload sdist(SdistBuilder builder) throws IOException {
-    Path file = builder.write(folder);
-    return new Upload(file.getFileName().toString(), Files.readAllBytes(file));
+  IndexFile createSdist(SdistBuilder builder) throws IOException {
+    Path file = builder.write(directory);
+    return new IndexFile(file.getFileName().toString(), Files.readAllBytes(file));
   }
 
   /// Fills in `MINOR` and `MACHINE`.
-  String here(String name) {
-    return name.replace("MINOR", minor).replace("MACHINE", machine);
+  String expandPlaceholders(String template) {
+    return template.replace("MINOR", pythonMinorVersion).replace("MACHINE", architecture);
   }
 
-  /// @param name such as `1.0-py3-none-any`
-  Upload wheel(String name, String module) {
-    return wheel(name, Map.of("tool.py", module));
+  /// @param versionAndTags such as `1.0-py3-none-any`
+  IndexFile createWheel(String versionAndTags, String moduleSource) {
+    return createWheel(versionAndTags, Map.of("tool.py", moduleSource));
   }
 
-  Upload wheel(String name, Map<String, String> code) {
-    List<String> parts = List.of(here(name).split("-"));
-    int tags = parts.size() - 3;
-    String info = "tool-" + parts.getFirst() + ".dist-info/";
-    Map<String, String> texts = new LinkedHashMap<>(new TreeMap<>(code));
+  IndexFile createWheel(String versionAndTags, Map<String, String> contentsByPath) {
+    List<String> parts = List.of(expandPlaceholders(versionAndTags).split("-"));
+    int pythonTagIndex = parts.size() - 3;
+    String distInfoDir = "tool-" + parts.getFirst() + ".dist-info/";
+    Map<String, String> texts = new LinkedHashMap<>(new TreeMap<>(contentsByPath));
     texts.put(
-        info + "METADATA",
+        distInfoDir + "METADATA",
         "Metadata-Version: 2.1\nName: tool\nVersion: " + parts.getFirst() + "\n");
     texts.put(
-        info + "WHEEL",
+        distInfoDir + "WHEEL",
         "Wheel-Version: 1.0\nGenerator: own\nRoot-Is-Purelib: true\n"
-            + (tags == 2 ? "Build: " + parts.get(1) + "\n" : "")
-            + Stream.of(parts.get(tags).split("\\."))
-                .map(one -> "Tag: %s-%s-%s\n".formatted(one, parts.get(tags + 1), parts.getLast()))
+            + (pythonTagIndex == 2 ? "Build: " + parts.get(1) + "\n" : "")
+            + Stream.of(parts.get(pythonTagIndex).split("\\."))
+                .map(pythonTag ->
+                    "Tag: %s-%s-%s\n"
+                        .formatted(pythonTag, parts.get(pythonTagIndex + 1), parts.getLast()))
                 .collect(Collectors.joining()));
     Map<String, byte[]> files = new LinkedHashMap<>();
     StringBuilder record = new StringBuilder();
@@ -129,47 +133,49 @@ final class RepublishableReleaseFixture implements AutoCloseable {
                   Base64.getUrlEncoder().withoutPadding().encodeToString(hash),
                   content.length));
     });
-    files.put(info + "RECORD", (record + info + "RECORD,,\n").getBytes(ISO_8859_1));
-    return new Upload("tool-" + here(name) + ".whl", PublishedWheelFixture.zip(files));
+    files.put(distInfoDir + "RECORD", (record + distInfoDir + "RECORD,,\n").getBytes(ISO_8859_1));
+    return new IndexFile(
+        "tool-" + expandPlaceholders(versionAndTags) + ".whl", PublishedWheelFixture.zip(files));
   }
 
   /// Replaces what the index lists.
-  void publish(List<Upload> files) {
+  void publish(List<IndexFile> files) {
     publish("/simple/", files);
   }
 
-  void publish(String root, List<Upload> files) {
+  void publish(String indexPath, List<IndexFile> files) {
     files.forEach(file -> index.add("tool", file.name(), file.content()));
     index.page(
-        root + "tool/",
+        indexPath + "tool/",
         "text/html",
         files.stream()
             .map(file ->
                 "<a href=\"%s#sha256=%s\" %s>%s</a>"
-                    .formatted(url(file), file.statedHash(), file.attributes(), file.name()))
+                    .formatted(
+                        formatFileUrl(file), file.statedHash(), file.attributes(), file.name()))
             .collect(Collectors.joining("\n", "<!DOCTYPE html>\n", "")));
   }
 
-  private String url(Upload file) {
+  private String formatFileUrl(IndexFile file) {
     return index.url("/files/") + file.name().replace("%", "%25").replace("+", "%2B");
   }
 
-  private Path write(String name, String text) throws IOException {
-    return Files.writeString(Files.createTempDirectory(folder, "project").resolve(name), text);
+  private Path writeInNewProject(String name, String text) throws IOException {
+    return Files.writeString(Files.createTempDirectory(directory, "project").resolve(name), text);
   }
 
-  Path requirements(String requirement, List<Upload> hashed) throws IOException {
-    return write(
+  Path writeRequirements(String requirement, List<IndexFile> pinnedFiles) throws IOException {
+    return writeInNewProject(
         "requirements.txt",
-        hashed.stream()
+        pinnedFiles.stream()
             .map(file -> " --hash=sha256:" + file.statedHash())
             .collect(Collectors.joining("", requirement, "\n")));
   }
 
   /// @param group empty for a dependency of the project itself
-  Path uvLock(List<Upload> wheels, String group, String marker) throws IOException {
+  Path writeUvLock(List<IndexFile> wheels, String group, String marker) throws IOException {
     Path lock =
-        write(
+        writeInNewProject(
             "uv.lock",
             """
             version = 1
@@ -190,8 +196,8 @@ final class RepublishableReleaseFixture implements AutoCloseable {
                     group.isEmpty() ? "dependencies" : "dev-dependencies." + group,
                     marker,
                     index.url("/simple"),
-                    locked(sdist),
-                    wheels.stream().map(this::locked).toList()));
+                    formatLockEntry(sdist),
+                    wheels.stream().map(this::formatLockEntry).toList()));
     Files.writeString(
         lock.resolveSibling("pyproject.toml"),
         """
@@ -205,29 +211,30 @@ final class RepublishableReleaseFixture implements AutoCloseable {
     return lock;
   }
 
-  private String locked(Upload file) {
-    return "{ url = \"%s\", hash = \"sha256:%s\" }".formatted(url(file), file.statedHash());
+  private String formatLockEntry(IndexFile file) {
+    return "{ url = \"%s\", hash = \"sha256:%s\" }"
+        .formatted(formatFileUrl(file), file.statedHash());
   }
 
   Commands.Result verify(Object target, String... options) throws IOException {
-    Files.deleteIfExists(folder.resolve("result.json"));
+    Files.deleteIfExists(directory.resolve("result.json"));
     return commands.run(
         Stream.concat(
                 Stream.of(
                     "verify",
                     target.toString(),
                     "--python",
-                    python,
+                    pythonPath,
                     "--json",
-                    folder.resolve("result.json").toString()),
+                    directory.resolve("result.json").toString()),
                 Stream.of(options))
             .toArray(String[]::new));
   }
 
   /// The results of the last run.
-  List<JsonNode> results() {
+  List<JsonNode> readResults() {
     return JsonMapper.shared()
-        .readTree(folder.resolve("result.json"))
+        .readTree(directory.resolve("result.json"))
         .path("wheels")
         .valueStream()
         .toList();

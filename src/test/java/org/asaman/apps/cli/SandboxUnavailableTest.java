@@ -19,11 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands on a machine that cannot make the sandbox.
 final class SandboxUnavailableTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   /// The limit holds only in the user namespace that the test makes.
-  private ChildProcess.ProcessResult run(BuildLockFixture world, String words) throws Exception {
-    List<String> line =
+  private ChildProcess.ProcessResult runWithoutSandboxSupport(
+      BuildLockFixture fixture, String commandLine) throws Exception {
+    List<String> command =
         new ArrayList<>(
             List.of(
                 "/usr/bin/python3",
@@ -44,29 +45,29 @@ final class SandboxUnavailableTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
-    line.addAll(List.of(words.split(" ")));
+    command.addAll(List.of(commandLine.split(" ")));
     Map<String, String> environment =
         Map.of(
             "PATH",
             "/usr/bin:/bin",
             "HOME",
-            folder.toString(),
+            tempDir.toString(),
             "LC_ALL",
             "C.UTF-8",
             "PIP_CONFIG_FILE",
             "/dev/null",
             "PIP_INDEX_URL",
-            world.index.index().url().toString());
-    return new ChildProcess(line, environment, folder, "", Duration.ofMinutes(2)).run();
+            fixture.index.index().url().toString());
+    return new ChildProcess(command, environment, tempDir, "", Duration.ofMinutes(2)).run();
   }
 
-  private static void assertStopped(ChildProcess.ProcessResult ended) {
-    assertThat(ended.stderr())
+  private static void assertFailsWithSandboxError(ChildProcess.ProcessResult result) {
+    assertThat(result.stderr())
         .containsOnlyOnce("error:")
         .contains("error: no sandbox works here", "user.max_user_namespaces=15000")
         .doesNotContain("install bubblewrap", "unbuildable");
-    assertThat(ended.stdout()).isEmpty();
-    assertThat(ended.exitCode()).isEqualTo(1);
+    assertThat(result.stdout()).isEmpty();
+    assertThat(result.exitCode()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -80,25 +81,26 @@ final class SandboxUnavailableTest {
         "evidence requirements.txt",
         "serve --port 0"
       })
-  void failsOnceAtTheStart(String words) throws Exception {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      world.requirements(world.sdist("first", "1.0"), world.sdist("second", "1.0"));
-      assertStopped(run(world, words));
-      assertThat(world.index.requests()).isEmpty();
+  void reportsMissingSandboxBeforeContactingIndex(String commandLine) throws Exception {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      fixture.writeRequirements(
+          fixture.publishSdist("first", "1.0"), fixture.publishSdist("second", "1.0"));
+      assertFailsWithSandboxError(runWithoutSandboxSupport(fixture, commandLine));
+      assertThat(fixture.index.requests()).isEmpty();
     }
   }
 
   @Test
-  void aRunWithTrustedBuildersNeedsASandboxOnlyToRebuild() throws Exception {
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
+  void needsNoSandboxToVerifyWithNoRebuildOption() throws Exception {
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
       for (String name : List.of("first", "second")) {
-        world.sdist(name, "1.0");
-        world.wheel(name, "1.0");
+        fixture.publishSdist(name, "1.0");
+        fixture.publishWheel(name, "1.0");
       }
-      Files.createDirectory(folder.resolve("signed"));
+      Files.createDirectory(tempDir.resolve("signed"));
       byte[] key =
           KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic().getEncoded();
-      world.file(
+      fixture.writeFile(
           "pyproject.toml",
           """
           [tool.asaman.trust]
@@ -106,9 +108,11 @@ final class SandboxUnavailableTest {
           builder = [{ name = "lab", key = "%s", evidence = "signed" }]
           """
               .formatted(Base64.getEncoder().encodeToString(key)));
-      assertStopped(run(world, "verify first==1.0 second==1.0"));
-      ChildProcess.ProcessResult without = run(world, "verify first==1.0 --no-rebuild");
-      assertThat(without.stdout() + without.stderr())
+      assertFailsWithSandboxError(
+          runWithoutSandboxSupport(fixture, "verify first==1.0 second==1.0"));
+      ChildProcess.ProcessResult noRebuildResult =
+          runWithoutSandboxSupport(fixture, "verify first==1.0 --no-rebuild");
+      assertThat(noRebuildResult.stdout() + noRebuildResult.stderr())
           .contains("first 1.0")
           .doesNotContain("sandbox");
     }

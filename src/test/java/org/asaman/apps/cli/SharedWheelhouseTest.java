@@ -1,10 +1,10 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.DEMO;
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
-import static org.asaman.apps.cli.SyncedProjectFixture.pin;
+import static org.asaman.apps.cli.SyncedProjectFixture.DEMO_WHEEL;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.apps.cli.SyncedProjectFixture.formatPinnedRequirement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -19,324 +19,383 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A project whose wheels lie in the folder `place`, and not in git.
 final class SharedWheelhouseTest {
-  @TempDir Path folder;
-  private SyncedProjectFixture world;
-  private String place;
-  private int caches;
+  @TempDir Path tempDir;
+  private SyncedProjectFixture fixture;
+  private String wheelhouse;
+  private int nextCacheNumber;
 
   @BeforeEach
-  void moveTheWheels() throws Exception {
-    world = new SyncedProjectFixture(folder);
-    place = folder.resolve("place").toString();
-    world.shell(
+  void moveWheelsToWheelhouse() throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
+    wheelhouse = tempDir.resolve("place").toString();
+    fixture.runShell(
         "mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*; echo '*.whl*' > .gitignore");
-    world.commit();
+    fixture.commit();
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// With an empty cache.
-  private Commands.Result elsewhere(String command, Path target, String... options) {
-    return world.files.runWithStore(
-        "cache" + caches++,
+  private Commands.Result runWithEmptyCache(String command, Path target, String... options) {
+    return fixture.buildFixture.runWithCache(
+        "cache" + nextCacheNumber++,
         Stream.concat(Stream.of(command, target.toString()), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private Commands.Result fetch(String... options) {
-    return elsewhere(
+  private Commands.Result syncFromWheelhouse(String... options) {
+    return runWithEmptyCache(
         "sync",
-        world.app,
-        Stream.concat(Stream.of("--no-install", "--wheels-from", place), Stream.of(options))
+        fixture.projectDir,
+        Stream.concat(Stream.of("--no-install", "--wheels-from", wheelhouse), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private Commands.Result prove(String... options) {
-    return elsewhere("verify", world.app.resolve("wheels"), options);
+  private Commands.Result verifyWheels(String... options) {
+    return runWithEmptyCache("verify", fixture.projectDir.resolve("wheels"), options);
   }
 
   private void assertNothingToCommit() throws Exception {
-    world.shell("test -z \"$(git status --porcelain)\"");
+    fixture.runShell("test -z \"$(git status --porcelain)\"");
   }
 
   @Test
-  void aCheckoutFetchesKeepsAndProvesItsWheels() throws Exception {
-    ends(0, fetch("--dry-run"), "would fetch, or else build\n + demo==1.0\n + other==1.0\n");
-    ends(0, fetch("--no-build"), "3 fetched (as published: closed)");
-    assertThat(world.app.resolve(DEMO + ".build.json")).doesNotExist();
+  void fetchesAndVerifiesWheelsInFreshCheckout() throws Exception {
+    assertExitCode(
+        0,
+        syncFromWheelhouse("--dry-run"),
+        "would fetch, or else build\n + demo==1.0\n + other==1.0\n");
+    assertExitCode(0, syncFromWheelhouse("--no-build"), "3 fetched (as published: closed)");
+    assertThat(fixture.projectDir.resolve(DEMO_WHEEL + ".build.json")).doesNotExist();
 
-    ends(0, elsewhere("sync", world.app, "--no-install"), "3 kept (as published: closed)");
-    assertThat(ends(0, prove("-v"), "2 of 2")).containsOnlyOnce("\nbuild  demo 1.0");
+    assertExitCode(
+        0,
+        runWithEmptyCache("sync", fixture.projectDir, "--no-install"),
+        "3 kept (as published: closed)");
+    assertThat(assertExitCode(0, verifyWheels("-v"), "2 of 2"))
+        .containsOnlyOnce("\nbuild  demo 1.0");
     assertNothingToCommit();
   }
 
   @Test
-  void whatThePlaceLacksIsBuiltAndTheReasonIsGiven() throws Exception {
-    world.shell("rm ../place/{other,closed}*; cp ../offered/demo* ../place");
+  void buildsWheelsMissingFromWheelhouse() throws Exception {
+    fixture.runShell("rm ../place/{other,closed}*; cp ../offered/demo* ../place");
     String[] reasons = {"demo==1.0: another hash in ", "other==1.0: absent from "};
 
-    ends(1, fetch("--no-build"), reasons);
-    assertThat(world.app.resolve(DEMO)).doesNotExist();
+    assertExitCode(1, syncFromWheelhouse("--no-build"), reasons);
+    assertThat(fixture.projectDir.resolve(DEMO_WHEEL)).doesNotExist();
 
-    assertThat(ends(0, fetch("--locked"), reasons)).contains("2 built, 1 downloaded");
+    assertThat(assertExitCode(0, syncFromWheelhouse("--locked"), reasons))
+        .contains("2 built, 1 downloaded");
     assertNothingToCommit();
   }
 
   @Test
-  void aLaterPlaceMakesUpForAnEarlierOne() throws Exception {
-    world.shell("mkdir ../second; cp ../place/demo* ../second; truncate -s 100 ../place/demo*");
+  void fallsBackToSecondWheelhouseForCorruptWheel() throws Exception {
+    fixture.runShell(
+        "mkdir ../second; cp ../place/demo* ../second; truncate -s 100 ../place/demo*");
 
-    String said = ends(0, fetch("--wheels-from", folder.resolve("second").toString()), "3 fetched");
+    String output =
+        assertExitCode(
+            0,
+            syncFromWheelhouse("--wheels-from", tempDir.resolve("second").toString()),
+            "3 fetched");
 
-    assertThat(said).doesNotContain("building");
+    assertThat(output).doesNotContain("building");
   }
 
   @Test
-  void anUpdateBuildsOnlyWhatChangedAndWritesTheSameFileAsAFullBuild() throws Exception {
-    world.write(
+  void buildsOnlyNewPackageAfterRequirementIsAdded() throws Exception {
+    fixture.write(
         "requirements.txt",
-        world.read("requirements.txt") + pin("third", world.files.sdist("third", "1.0")));
+        fixture.read("requirements.txt")
+            + formatPinnedRequirement("third", fixture.buildFixture.publishSdist("third", "1.0")));
 
-    ends(1, fetch("--no-build"), LOCK, "third==1.0 is not locked");
-    ends(0, fetch(), "keeping 0, fetched 3, building 1", "1 built, 3 fetched");
+    assertExitCode(1, syncFromWheelhouse("--no-build"), LOCK_FILE, "third==1.0 is not locked");
+    assertExitCode(
+        0, syncFromWheelhouse(), "keeping 0, fetched 3, building 1", "1 built, 3 fetched");
 
-    String verified = world.read(VERIFIED);
-    world.shell("rm wheels/*.whl* " + VERIFIED);
-    ends(0, world.sync());
-    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+    String verifiedRequirements = fixture.read(VERIFIED_REQUIREMENTS);
+    fixture.runShell("rm wheels/*.whl* " + VERIFIED_REQUIREMENTS);
+    assertExitCode(0, fixture.sync());
+    assertThat(fixture.read(VERIFIED_REQUIREMENTS)).isEqualTo(verifiedRequirements);
   }
 
   @Test
-  void aWheelOfOtherSettingsIsNeitherKeptNorFetched() throws Exception {
-    ends(0, fetch());
-    world.write(
+  void rebuildsFetchedWheelsAfterSettingsChange() throws Exception {
+    assertExitCode(0, syncFromWheelhouse());
+    fixture.write(
         "asaman.toml",
-        world
+        fixture
             .read("asaman.toml")
             .replace("hermetic", "source-date-epoch = '1700000000'\nhermetic"));
 
-    ends(0, fetch(), "2 built, 1 kept", "demo, other: a new wheel has the name of an old one");
-    world.commit();
-    world.shell("git checkout -q HEAD~");
-    caches--;
+    assertExitCode(
+        0,
+        syncFromWheelhouse(),
+        "2 built, 1 kept",
+        "demo, other: a new wheel has the name of an old one");
+    fixture.commit();
+    fixture.runShell("git checkout -q HEAD~");
+    nextCacheNumber--;
 
-    ends(0, fetch("--locked", "--no-build"), "2 fetched, 1 kept");
+    assertExitCode(0, syncFromWheelhouse("--locked", "--no-build"), "2 fetched, 1 kept");
   }
 
   @Test
-  void automaticTagsNeedNoBuildAndAreThoseOfABuild() throws Exception {
-    String settings = world.read("asaman.toml");
-    world.write("asaman.toml", "build-tag = 'auto'\n" + settings);
-    ends(1, prove("--since", "HEAD"), "does not follow the setting build-tag; run asaman sync");
-    ends(1, fetch("--locked"), VERIFIED);
+  void addsAutoBuildTagsToFetchedWheelsWithoutRebuilding() throws Exception {
+    String settings = fixture.read("asaman.toml");
+    fixture.write("asaman.toml", "build-tag = 'auto'\n" + settings);
+    assertExitCode(
+        1,
+        verifyWheels("--since", "HEAD"),
+        "does not follow the setting build-tag; run asaman sync");
+    assertExitCode(1, syncFromWheelhouse("--locked"), VERIFIED_REQUIREMENTS);
 
-    ends(0, fetch("--no-build"), "1 fetched, 2 tagged");
-    String verified = world.read(VERIFIED);
-    assertThat(verified).containsPattern("demo-1.0-0X[0-9a-f]{12}-py3");
-    ends(0, prove(), "2 of 2");
-    world.commit();
+    assertExitCode(0, syncFromWheelhouse("--no-build"), "1 fetched, 2 tagged");
+    String verifiedRequirements = fixture.read(VERIFIED_REQUIREMENTS);
+    assertThat(verifiedRequirements).containsPattern("demo-1.0-0X[0-9a-f]{12}-py3");
+    assertExitCode(0, verifyWheels(), "2 of 2");
+    fixture.commit();
 
-    world.shell("rm wheels/*.whl* " + VERIFIED);
-    ends(0, world.sync());
-    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+    fixture.runShell("rm wheels/*.whl* " + VERIFIED_REQUIREMENTS);
+    assertExitCode(0, fixture.sync());
+    assertThat(fixture.read(VERIFIED_REQUIREMENTS)).isEqualTo(verifiedRequirements);
 
-    world.write("asaman.toml", settings);
-    ends(1, prove("--since", "HEAD"));
-    ends(0, world.sync());
-    ends(0, prove(), "2 of 2");
-    world.shell("test -f " + DEMO + "; ! ls wheels/*0X*");
+    fixture.write("asaman.toml", settings);
+    assertExitCode(1, verifyWheels("--since", "HEAD"));
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, verifyWheels(), "2 of 2");
+    fixture.runShell("test -f " + DEMO_WHEEL + "; ! ls wheels/*0X*");
   }
 
   @Test
-  void aWheelWithARecordGetsItsTagWithoutABuildAndAnotherWheelGetsAnother() throws Exception {
-    ends(0, world.sync());
-    world.write("asaman.toml", "build-tag = 'auto'\n" + world.read("asaman.toml"));
-    ends(0, elsewhere("sync", world.app, "--no-install", "--dry-run"), "would add a build tag to");
-    ends(0, elsewhere("sync", world.app, "--no-install", "--no-build"), "2 tagged");
-    ends(0, prove(), "2 of 2");
-    world.shell("cp wheels/*.whl ../place");
+  void changesAutoBuildTagWhenWheelContentChanges() throws Exception {
+    assertExitCode(0, fixture.sync());
+    fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));
+    assertExitCode(
+        0,
+        runWithEmptyCache("sync", fixture.projectDir, "--no-install", "--dry-run"),
+        "would add a build tag to");
+    assertExitCode(
+        0, runWithEmptyCache("sync", fixture.projectDir, "--no-install", "--no-build"), "2 tagged");
+    assertExitCode(0, verifyWheels(), "2 of 2");
+    fixture.runShell("cp wheels/*.whl ../place");
 
-    assertThat(ends(0, fetch("--source-date-epoch", "1700000000"), "2 built"))
+    assertThat(
+            assertExitCode(0, syncFromWheelhouse("--source-date-epoch", "1700000000"), "2 built"))
         .doesNotContain("old one");
-    world.shell("cp wheels/*.whl ../place; test $(ls ../place/demo-* | wc -l) = 3");
+    fixture.runShell("cp wheels/*.whl ../place; test $(ls ../place/demo-* | wc -l) = 3");
   }
 
   @Test
-  void onlyAFirstSyncTurnsOnAutomaticTagsAlsoWithATableThatWasWrittenByHand() throws Exception {
-    world.shell("rm " + VERIFIED);
-    ends(0, world.sync("--wheels-from", place));
-    assertThat(world.read("asaman.toml")).doesNotContain("build-tag");
+  void enablesAutoBuildTagsOnlyOnFirstSync() throws Exception {
+    fixture.runShell("rm " + VERIFIED_REQUIREMENTS);
+    assertExitCode(0, fixture.sync("--wheels-from", wheelhouse));
+    assertThat(fixture.read("asaman.toml")).doesNotContain("build-tag");
 
-    world.shell("rm wheels/*.whl* " + VERIFIED + " " + LOCK);
-    ends(0, world.sync("--wheels-from", place), "build-tag = \"auto\"");
-    world.shell("ls wheels/demo-1.0-0X*");
+    fixture.runShell("rm wheels/*.whl* " + VERIFIED_REQUIREMENTS + " " + LOCK_FILE);
+    assertExitCode(0, fixture.sync("--wheels-from", wheelhouse), "build-tag = \"auto\"");
+    fixture.runShell("ls wheels/demo-1.0-0X*");
   }
 
   @Test
-  void theTagOfOnePackageIsNeverTakenForAnAutomaticOne() throws Exception {
-    world.write(
+  void appendsAutoBuildTagToConfiguredBuildTag() throws Exception {
+    fixture.write(
         "asaman.toml",
-        world.read("asaman.toml") + "[packages.other]\nbuild-tag = '1_fix202601011200'\n");
-    ends(0, world.sync());
-    ends(0, world.verify("--since", "HEAD"));
+        fixture.read("asaman.toml") + "[packages.other]\nbuild-tag = '1_fix202601011200'\n");
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.verify("--since", "HEAD"));
 
-    world.write("asaman.toml", "build-tag = 'auto'\n" + world.read("asaman.toml"));
-    ends(1, world.verify("--since", "HEAD"), "does not follow the setting build-tag");
-    ends(0, world.sync(), "2 tagged");
-    world.shell("ls wheels/other-1.0-1_fix202601011200X*");
+    fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));
+    assertExitCode(1, fixture.verify("--since", "HEAD"), "does not follow the setting build-tag");
+    assertExitCode(0, fixture.sync(), "2 tagged");
+    fixture.runShell("ls wheels/other-1.0-1_fix202601011200X*");
   }
 
   @Test
-  void theProjectsOwnWheelGetsNoAutomaticTag() throws Exception {
-    Path project = new SdistBuilder("own", "1.0").writeProject(folder.resolve("own"));
-    world.files.file("own/asaman.toml", "build-tag = 'auto'\n");
+  void addsNoAutoBuildTagToFirstPartyWheel() throws Exception {
+    Path project = new SdistBuilder("own", "1.0").writeProject(tempDir.resolve("own"));
+    fixture.buildFixture.writeFile("own/asaman.toml", "build-tag = 'auto'\n");
 
-    ends(0, world.files.run("build", project.toString(), "-o", folder.resolve("dist").toString()));
+    assertExitCode(
+        0,
+        fixture.buildFixture.run(
+            "build", project.toString(), "-o", tempDir.resolve("dist").toString()));
 
-    assertThat(folder.resolve("dist/own-1.0-py3-none-any.whl")).exists();
+    assertThat(tempDir.resolve("dist/own-1.0-py3-none-any.whl")).exists();
   }
 
   @Test
-  void aCrateThatOnlyTheLockHasFailsTheProof() throws Exception {
-    world.write(
-        LOCK,
-        world
-            .read(LOCK)
+  void failsVerificationWhenLockFileListsExtraCrate() throws Exception {
+    fixture.write(
+        LOCK_FILE,
+        fixture
+            .read(LOCK_FILE)
             .replace(
                 "name = \"other\"\n",
                 "name = \"other\"\ncrates = ['rustls 0.23.99 sha256:" + "a".repeat(64) + "']\n"));
 
-    ends(1, prove(), "different crates");
+    assertExitCode(1, verifyWheels(), "different crates");
   }
 
   @Test
-  void theSbomIsTheSameWithFetchedAndWithBuiltWheels() throws Exception {
-    String file = folder.resolve("fetched.json").toString();
-    ends(1, elsewhere("sbom", world.app, "-o", file), "lacks wheels");
-    ends(0, elsewhere("sbom", world.app, "-o", file, "--wheels-from", place));
+  void writesSameSbomForFetchedAndBuiltWheels() throws Exception {
+    String file = tempDir.resolve("fetched.json").toString();
+    assertExitCode(1, runWithEmptyCache("sbom", fixture.projectDir, "-o", file), "lacks wheels");
+    assertExitCode(
+        0, runWithEmptyCache("sbom", fixture.projectDir, "-o", file, "--wheels-from", wheelhouse));
     assertThat(Path.of(file))
         .content()
         .contains("pkg:pypi/demo@1.0", "pkg:pypi/closed@1.0", "asaman:origin");
 
-    ends(0, world.sync());
-    ends(0, elsewhere("sbom", world.app, "-o", folder.resolve("built.json").toString()));
-    assertThat(folder.resolve("built.json")).hasSameBinaryContentAs(Path.of(file));
-    ends(2, elsewhere("sbom", world.app, "--python", "3.99"), "only for Python");
+    assertExitCode(0, fixture.sync());
+    assertExitCode(
+        0,
+        runWithEmptyCache(
+            "sbom", fixture.projectDir, "-o", tempDir.resolve("built.json").toString()));
+    assertThat(tempDir.resolve("built.json")).hasSameBinaryContentAs(Path.of(file));
+    assertExitCode(
+        2, runWithEmptyCache("sbom", fixture.projectDir, "--python", "3.99"), "only for Python");
   }
 
   @Test
-  void aPublishedHashThatABotWroteIsNeitherFetchedNorProved() throws Exception {
-    Path published = folder.resolve("offered/demo-1.0-py3-none-any.whl");
-    String own = BuildLockFixture.sha256(Path.of(place).resolve(published.getFileName()));
-    world.write(VERIFIED, world.read(VERIFIED).replace(own, BuildLockFixture.sha256(published)));
-    Files.delete(Path.of(place).resolve(published.getFileName()));
-    Files.copy(published, Path.of(place).resolve(published.getFileName()));
+  void rejectsPublishedHashSubstitutedForBuiltWheelHash() throws Exception {
+    Path publishedWheel = tempDir.resolve("offered/demo-1.0-py3-none-any.whl");
+    String builtWheelHash =
+        BuildLockFixture.sha256(Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
+    fixture.write(
+        VERIFIED_REQUIREMENTS,
+        fixture
+            .read(VERIFIED_REQUIREMENTS)
+            .replace(builtWheelHash, BuildLockFixture.sha256(publishedWheel)));
+    Files.delete(Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
+    Files.copy(publishedWheel, Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
 
-    ends(1, fetch("--no-build"), "demo==1.0: ", "has no hash for the present lock");
-    assertThat(ends(1, prove("--since", "HEAD"), "lists another hash than its source gives"))
+    assertExitCode(
+        1, syncFromWheelhouse("--no-build"), "demo==1.0: ", "has no hash for the present lock");
+    assertThat(
+            assertExitCode(
+                1, verifyWheels("--since", "HEAD"), "lists another hash than its source gives"))
         .doesNotContain("1 of 1");
 
-    world.shell("sed -i '/# wheel:/d' " + VERIFIED);
-    ends(1, fetch("--no-build"), "lacks demo==1.0");
+    fixture.runShell("sed -i '/# wheel:/d' " + VERIFIED_REQUIREMENTS);
+    assertExitCode(1, syncFromWheelhouse("--no-build"), "lacks demo==1.0");
   }
 
   @Test
-  void theFileOfAnEarlierVersionServesAndGetsItsNotesFromRecords() throws Exception {
-    String verified = world.read(VERIFIED);
-    world.shell("sed -i '/# wheel:/d' " + VERIFIED);
+  void acceptsOldRequirementsFormatWithoutWheelComments() throws Exception {
+    String verifiedRequirements = fixture.read(VERIFIED_REQUIREMENTS);
+    fixture.runShell("sed -i '/# wheel:/d' " + VERIFIED_REQUIREMENTS);
 
-    ends(0, prove(), "2 of 2");
-    ends(0, fetch("--locked", "--no-build"), "3 fetched");
-    assertThat(world.read(VERIFIED)).doesNotContain("# wheel:");
+    assertExitCode(0, verifyWheels(), "2 of 2");
+    assertExitCode(0, syncFromWheelhouse("--locked", "--no-build"), "3 fetched");
+    assertThat(fixture.read(VERIFIED_REQUIREMENTS)).doesNotContain("# wheel:");
 
-    ends(0, fetch(), "3 kept");
-    assertThat(world.read(VERIFIED)).doesNotContain("# wheel:", "unknown");
+    assertExitCode(0, syncFromWheelhouse(), "3 kept");
+    assertThat(fixture.read(VERIFIED_REQUIREMENTS)).doesNotContain("# wheel:", "unknown");
 
-    world.shell("rm wheels/*.whl");
-    ends(0, world.sync());
-    ends(0, fetch(), "3 kept");
-    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+    fixture.runShell("rm wheels/*.whl");
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, syncFromWheelhouse(), "3 kept");
+    assertThat(fixture.read(VERIFIED_REQUIREMENTS)).isEqualTo(verifiedRequirements);
   }
 
   @Test
-  void theProofNeedsNoFolderAndRebuildsOnlyWhatChanged() throws Exception {
-    world.shell("sed -i 1d requirements.txt");
-    ends(0, world.sync());
-    world.shell("rm -r wheels");
-    world.commit();
-    ends(0, prove(), "2 of 2");
-    world.write(
+  void verifiesProjectWithoutWheelsDirectory() throws Exception {
+    fixture.runShell("sed -i 1d requirements.txt");
+    assertExitCode(0, fixture.sync());
+    fixture.runShell("rm -r wheels");
+    fixture.commit();
+    assertExitCode(0, verifyWheels(), "2 of 2");
+    fixture.write(
         "requirements.txt",
-        world.read("requirements.txt") + pin("third", world.files.sdist("third", "1.0")));
-    ends(0, fetch());
-    world.shell("rm -r wheels");
+        fixture.read("requirements.txt")
+            + formatPinnedRequirement("third", fixture.buildFixture.publishSdist("third", "1.0")));
+    assertExitCode(0, syncFromWheelhouse());
+    fixture.runShell("rm -r wheels");
 
-    assertThat(ends(0, prove("--since", "HEAD", "-v"), "1 of 1")).doesNotContain("build  demo");
-    assertThat(world.app.resolve("wheels")).doesNotExist();
+    assertThat(assertExitCode(0, verifyWheels("--since", "HEAD", "-v"), "1 of 1"))
+        .doesNotContain("build  demo");
+    assertThat(fixture.projectDir.resolve("wheels")).doesNotExist();
 
-    world.shell("sed -i '0,/--hash/s//--hash=sha256:" + "0".repeat(64) + " --hash/' " + VERIFIED);
-    ends(1, prove("--since", "HEAD"), VERIFIED);
+    fixture.runShell(
+        "sed -i '0,/--hash/s//--hash=sha256:"
+            + "0".repeat(64)
+            + " --hash/' "
+            + VERIFIED_REQUIREMENTS);
+    assertExitCode(1, verifyWheels("--since", "HEAD"), VERIFIED_REQUIREMENTS);
   }
 
   @Test
-  void aPylockFileIsComparedWithoutTheWheels() throws Exception {
-    ends(0, fetch());
-    ends(0, world.generate("--format", "pylock"));
-    world.shell("rm wheels/*.whl");
-    ends(0, prove());
-    world.shell("sed -i 's|wheels/demo|elsewhere/demo|' pylock.verified.toml");
-    ends(1, prove("--since", "HEAD"), "pylock.verified.toml", "asaman-generate --format pylock");
+  void detectsEditedPylockEvenWhenWheelsAreAbsent() throws Exception {
+    assertExitCode(0, syncFromWheelhouse());
+    assertExitCode(0, fixture.generate("--format", "pylock"));
+    fixture.runShell("rm wheels/*.whl");
+    assertExitCode(0, verifyWheels());
+    fixture.runShell("sed -i 's|wheels/demo|elsewhere/demo|' pylock.verified.toml");
+    assertExitCode(
+        1,
+        verifyWheels("--since", "HEAD"),
+        "pylock.verified.toml",
+        "asaman-generate --format pylock");
   }
 
   @Test
-  void aFalseNoteFailsTheProofAndLocked() throws Exception {
-    world.write(
-        VERIFIED, world.read(VERIFIED).replace("demo-1.0-py3-none", "demo-1.0-py2.py3-none"));
+  void rejectsWrongWheelNameInRequirementsComment() throws Exception {
+    fixture.write(
+        VERIFIED_REQUIREMENTS,
+        fixture.read(VERIFIED_REQUIREMENTS).replace("demo-1.0-py3-none", "demo-1.0-py2.py3-none"));
 
-    ends(1, prove("--since", "HEAD"), "it has the line '# wheel: demo-1.0-py2.py3-none");
-    ends(1, fetch("--locked"), "demo==1.0 has the note of another wheel");
-    ends(0, fetch());
+    assertExitCode(
+        1, verifyWheels("--since", "HEAD"), "it has the line '# wheel: demo-1.0-py2.py3-none");
+    assertExitCode(1, syncFromWheelhouse("--locked"), "demo==1.0 has the note of another wheel");
+    assertExitCode(0, syncFromWheelhouse());
     assertNothingToCommit();
   }
 
   @Test
-  void aColleagueFollowsWhenAPackageIsTakenAsPublished() throws Exception {
-    ends(0, fetch());
-    world.shell("mv wheels ../fetched; mkdir wheels");
-    ends(0, world.sync("--only-binary", "demo"));
-    world.shell("rm -r wheels; mv ../fetched wheels");
-    caches--;
+  void replacesFetchedWheelWhenPackageBecomesOnlyBinary() throws Exception {
+    assertExitCode(0, syncFromWheelhouse());
+    fixture.runShell("mv wheels ../fetched; mkdir wheels");
+    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    fixture.runShell("rm -r wheels; mv ../fetched wheels");
+    nextCacheNumber--;
 
-    ends(0, fetch("--locked"), "1 downloaded, 2 kept");
+    assertExitCode(0, syncFromWheelhouse("--locked"), "1 downloaded, 2 kept");
   }
 
   @Test
-  void withoutABuildNothingStartsOne() {
-    ends(1, world.sync("--no-build", "--dry-run"), "name your wheelhouse");
-    assertThat(ends(2, prove("--quick", "-v"), "leave out --quick")).doesNotContain("build  demo");
+  void startsNoBuildWithNoBuildOrQuickOption() {
+    assertExitCode(1, fixture.sync("--no-build", "--dry-run"), "name your wheelhouse");
+    assertThat(assertExitCode(2, verifyWheels("--quick", "-v"), "leave out --quick"))
+        .doesNotContain("build  demo");
   }
 
   @Test
-  void aChangedWheelWithoutARecordShowsItsLine() throws Exception {
-    world.syncMarked();
-    world.shell("cp ../marked/" + DEMO + " wheels");
+  void showsInjectedLineOfWheelWithoutBuildRecord() throws Exception {
+    fixture.createTamperedCopy();
+    fixture.runShell("cp ../marked/" + DEMO_WHEEL + " wheels");
 
-    ends(1, prove(), "was changed", "MARKER = 1");
+    assertExitCode(1, verifyWheels(), "was changed", "MARKER = 1");
   }
 
   @Test
-  void aPointerOfGitLfsIsNamed() throws Exception {
-    world.write(DEMO, "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 1\n");
+  void reportsGitLfsPointerInPlaceOfWheel() throws Exception {
+    fixture.write(DEMO_WHEEL, "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 1\n");
 
-    ends(2, world.sync("--locked"), "is a pointer of Git LFS");
-    ends(1, prove(), "is a pointer of Git LFS");
-    world.write(DEMO + ".build.json", "{}");
-    ends(2, elsewhere("verify", world.app.resolve(DEMO)), "is a pointer of Git LFS");
+    assertExitCode(2, fixture.sync("--locked"), "is a pointer of Git LFS");
+    assertExitCode(1, verifyWheels(), "is a pointer of Git LFS");
+    fixture.write(DEMO_WHEEL + ".build.json", "{}");
+    assertExitCode(
+        2,
+        runWithEmptyCache("verify", fixture.projectDir.resolve(DEMO_WHEEL)),
+        "is a pointer of Git LFS");
 
-    world.shell("mv " + DEMO + " ../place");
-    ends(1, fetch("--no-build"), "a pointer of Git LFS");
+    fixture.runShell("mv " + DEMO_WHEEL + " ../place");
+    assertExitCode(1, syncFromWheelhouse("--no-build"), "a pointer of Git LFS");
   }
 }

@@ -30,10 +30,10 @@ import tools.jackson.databind.json.JsonMapper;
 final class StressCommandTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @BeforeAll
-  static void useTheUvOfTheCheckout() {
+  static void requireUvAndLibfaketime() {
     System.setProperty("asaman.uv", Needed.uv().toString());
     assumeTrue(
         LibfaketimeLocator.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
@@ -41,14 +41,15 @@ final class StressCommandTest {
   }
 
   @Test
-  void aCleanSdistHasNoCauseWithAndWithoutProtection() throws IOException {
-    JsonNode wheel = stress(0, new Suspect("clean", "pass"), "--naked");
+  void reportsDeterministicBuildAsReproducible() throws IOException {
+    JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
-    assertThat(wheel.path("rebuilds").valueStream().map(r -> r.path("sha256").asString()))
+    assertThat(
+            wheel.path("rebuilds").valueStream().map(rebuild -> rebuild.path("sha256").asString()))
         .hasSize(2)
         .containsOnly(wheel.path("sha256").asString());
-    assertThat(causes(wheel, "causes")).isEmpty();
-    assertThat(causes(wheel, "naked")).isEmpty();
+    assertThat(readCauses(wheel, "causes")).isEmpty();
+    assertThat(readCauses(wheel, "naked")).isEmpty();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -62,17 +63,17 @@ final class StressCommandTest {
           kernel     | files["x.txt"] = os.uname().release
           randomness | files["x.txt"] = str(uuid.uuid4())
           """)
-  void whatNoBuildFixesMakesTheVerdict(String cause, String code) throws IOException {
-    JsonNode wheel = stress(1, new Suspect("suspect", code));
+  void identifiesCauseOfNondeterministicBuild(String cause, String code) throws IOException {
+    JsonNode wheel = runStress(1, new Suspect("suspect", code));
     assertThat(wheel.path("verdict").asString()).isEqualTo("different");
-    assertThat(causes(wheel, "causes")).containsExactly(cause);
-    JsonNode found = wheel.path("causes").path(0);
-    assertThat(found.path("members").valueStream().map(JsonNode::asString))
+    assertThat(readCauses(wheel, "causes")).containsExactly(cause);
+    JsonNode reportedCause = wheel.path("causes").path(0);
+    assertThat(reportedCause.path("members").valueStream().map(JsonNode::asString))
         .containsExactly("x.txt");
-    assertThat(found.path("detail").asString())
+    assertThat(reportedCause.path("detail").asString())
         .startsWith("x.txt, line 1: ")
         .contains(" in one build, ");
-    assertThat(found.path("hint").asString()).isNotBlank();
+    assertThat(reportedCause.path("hint").asString()).isNotBlank();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -95,18 +96,19 @@ final class StressCommandTest {
           time        | files["x.txt"] = str(os.stat("data/a").st_mtime)
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
-  void whatABuildFixesIsOnlyFoundWithoutProtection(String cause, String code) throws IOException {
-    JsonNode wheel = stress(0, new Suspect("suspect", code), "--naked");
+  void findsHostDependenceOnlyWithoutNormalizedEnvironment(String cause, String code)
+      throws IOException {
+    JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
-    assertThat(causes(wheel, "causes")).isEmpty();
-    assertThat(causes(wheel, "naked")).containsExactly(cause);
+    assertThat(readCauses(wheel, "causes")).isEmpty();
+    assertThat(readCauses(wheel, "naked")).containsExactly(cause);
     assertThat(wheel.at("/naked/0/hint").asString()).isNotBlank();
   }
 
   @Test
-  void aTerminalCanBeSetUpByTheBackend() throws IOException {
-    Suspect suspect = new Suspect("clean", "sys.stdout.reconfigure(errors='replace')");
-    assertThat(causes(stress(0, suspect, "--naked"), "naked")).isEmpty();
+  void allowsBuildBackendToReconfigureStdout() throws IOException {
+    Suspect project = new Suspect("clean", "sys.stdout.reconfigure(errors='replace')");
+    assertThat(readCauses(runStress(0, project, "--naked"), "naked")).isEmpty();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -119,9 +121,10 @@ final class StressCommandTest {
           time,kernel      | files["x.txt"] = str(time.time()) + os.uname().release
           cpu-count,jobs   | if os.cpu_count() == 1 and "MAX_JOBS" in os.environ: files["x.txt"] = "both"
           """)
-  void twoCausesAtOnceAreBothNamed(String causes, String code) throws IOException {
-    JsonNode wheel = stress(1, new Suspect("suspect", code));
-    assertThat(causes(wheel, "causes")).containsExactly(causes.split(","));
+  void identifiesTwoCausesOfNondeterminismInOneBuild(String expectedCauses, String code)
+      throws IOException {
+    JsonNode wheel = runStress(1, new Suspect("suspect", code));
+    assertThat(readCauses(wheel, "causes")).containsExactly(expectedCauses.split(","));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -134,16 +137,17 @@ final class StressCommandTest {
           path,home            | files["x.txt"] = os.getcwd() + os.path.expanduser("~")
           hostname,timezone    | if socket.gethostname() != "asaman" and time.timezone: files["x.txt"] = "both"
           """)
-  void twoCausesAtOnceAreBothNamedWithoutProtection(String causes, String code) throws IOException {
-    JsonNode wheel = stress(0, new Suspect("suspect", code), "--naked");
-    assertThat(causes(wheel, "naked")).containsExactly(causes.split(","));
+  void findsTwoHostDependenciesWithoutNormalizedEnvironment(String expectedCauses, String code)
+      throws IOException {
+    JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
+    assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
   }
 
   @Test
-  void aBuildThatFailsWithOneProcessorIsToldSo() throws IOException {
+  void reportsBuildThatFailsOnSingleCpu() throws IOException {
     JsonNode wheel =
-        stress(1, new Suspect("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
-    assertThat(causes(wheel, "causes")).containsExactly("cpu-count");
+        runStress(1, new Suspect("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
+    assertThat(readCauses(wheel, "causes")).containsExactly("cpu-count");
     assertThat(wheel.at("/causes/0/detail").asString())
         .startsWith("no wheel: ")
         .contains("too few processors");
@@ -151,57 +155,60 @@ final class StressCommandTest {
   }
 
   @Test
-  void whatIsVariedCanBeChosen() throws IOException {
-    Suspect suspect = new Suspect("suspect", "files['x.txt'] = str(os.cpu_count())");
-    JsonNode wheel = stress(0, suspect, "--vary", "clock,kernel");
+  void variesOnlyConditionsListedInVaryOption() throws IOException {
+    Suspect project = new Suspect("suspect", "files['x.txt'] = str(os.cpu_count())");
+    JsonNode wheel = runStress(0, project, "--vary", "clock,kernel");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("clock=+400d, kernel=2.6");
-    assertThat(stress(1, suspect, "--vary", "cpu-count").path("causes")).hasSize(1);
-    assertThat(stress(0, suspect, "--vary", "nothing").at("/rebuilds/1/variation").asString())
+    assertThat(runStress(1, project, "--vary", "cpu-count").path("causes")).hasSize(1);
+    assertThat(runStress(0, project, "--vary", "nothing").at("/rebuilds/1/variation").asString())
         .isEqualTo("nothing");
-    Suspect random = new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4())");
-    assertThat(causes(stress(1, random, "--vary", "nothing"), "causes"))
+    Suspect randomizedProject = new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4())");
+    assertThat(readCauses(runStress(1, randomizedProject, "--vary", "nothing"), "causes"))
         .containsExactly("randomness");
   }
 
   @Test
-  void withoutASandboxTheVerdictSaysThatLessWasVaried() throws IOException {
-    JsonNode wheel = stress(0, new Suspect("clean", "pass"), "--sandbox", "none");
+  void variesOnlyJobCountWithoutSandbox() throws IOException {
+    JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--sandbox", "none");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("jobs=1");
     assertThat(wheel.at("/notes/0").asString()).startsWith("only the number of jobs was changed");
   }
 
   @Test
-  void aWrongVariationIsAUsageError() {
-    Commands.Result unknown = run("stress", "-s", sdist(), "--vary", "moon");
-    assertThat(unknown.exitCode()).isEqualTo(2);
-    assertThat(unknown.err()).contains("--vary moon is unknown").hasLineCount(1);
-    Commands.Result fixed = run("stress", "-s", sdist(), "--vary", "path");
-    assertThat(fixed.exitCode()).isEqualTo(2);
-    assertThat(fixed.err()).contains("--without-asaman").hasLineCount(1);
+  void exitsWith2ForInvalidVaryOption() {
+    Commands.Result unknownVariationResult =
+        run("stress", "-s", writeDeterministicSdist(), "--vary", "moon");
+    assertThat(unknownVariationResult.exitCode()).isEqualTo(2);
+    assertThat(unknownVariationResult.err()).contains("--vary moon is unknown").hasLineCount(1);
+    Commands.Result pathVariationResult =
+        run("stress", "-s", writeDeterministicSdist(), "--vary", "path");
+    assertThat(pathVariationResult.exitCode()).isEqualTo(2);
+    assertThat(pathVariationResult.err()).contains("--without-asaman").hasLineCount(1);
   }
 
   @Test
-  void aSecondRunTakesWhatIsRemembered() throws IOException {
-    Suspect random =
+  void reusesCachedRebuildsUnlessFreshOptionIsGiven() throws IOException {
+    Suspect randomizedProject =
         new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
-    String first = stress(1, random).at("/rebuilds/0/sha256").asString();
-    assertThat(stress(1, random).at("/rebuilds/0/sha256").asString()).isEqualTo(first);
-    assertThat(stress(1, random, "--fresh").at("/rebuilds/0/sha256").asString())
-        .isNotEqualTo(first);
+    String firstHash = runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString();
+    assertThat(runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString())
+        .isEqualTo(firstHash);
+    assertThat(runStress(1, randomizedProject, "--fresh").at("/rebuilds/0/sha256").asString())
+        .isNotEqualTo(firstHash);
   }
 
   @Test
-  void aPackageThatCannotBeBuiltIsUnbuildable() throws IOException {
-    JsonNode wheel = stress(1, new Suspect("suspect", "raise SystemExit('no')"));
+  void reportsFailingBuildAsUnbuildable() throws IOException {
+    JsonNode wheel = runStress(1, new Suspect("suspect", "raise SystemExit('no')"));
     assertThat(wheel.path("verdict").asString()).isEqualTo("unbuildable");
     assertThat(wheel.path("name").asString()).isEqualTo("suspect");
     assertThat(wheel.path("problem").path(0).asString()).contains("the build failed");
   }
 
   @Test
-  void buildAndCheckInOne() throws IOException {
-    Path sdist = new Suspect("suspect", "files['x.txt'] = str(time.time())").write(folder);
-    Path wheels = folder.resolve("wheels");
+  void writesWheelAndReportsNondeterminismWithCheckOption() throws IOException {
+    Path sdist = new Suspect("suspect", "files['x.txt'] = str(time.time())").write(tempDir);
+    Path wheels = tempDir.resolve("wheels");
     Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString(), "--check");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.out()).contains("different", "time - x.txt, line 1", "hint: ");
@@ -210,34 +217,34 @@ final class StressCommandTest {
 
   /// The backend writes down the branch, as setuptools-scm does. A release does not see it.
   @Test
-  void aProjectIsRebuiltAsItsRelease() throws Exception {
+  void producesSameHashesAsReleaseBuild() throws Exception {
     Path project =
         new SdistBuilder("demo", "1.0")
             .backend(
                 "if os.path.isdir('.git'): open('branch', 'w').write(open('.git/HEAD').read())")
-            .writeProject(folder.resolve("project"));
+            .writeProject(tempDir.resolve("project"));
     GitTestCommands.git(project, "init", "-q");
     GitTestCommands.commitAll(project);
-    Commands.Result stressed = run("stress", project.toString(), "--vary", "nothing");
-    assertThat(stressed.exitCode()).as(stressed.err() + stressed.out()).isZero();
+    Commands.Result stressResult = run("stress", project.toString(), "--vary", "nothing");
+    assertThat(stressResult.exitCode()).as(stressResult.err() + stressResult.out()).isZero();
     assertThat(project.resolve("dist")).doesNotExist();
 
     assertThat(run("build", project.toString(), "--release").exitCode()).isZero();
     for (String file : List.of("dist/demo-1.0.tar.gz", "dist/demo-1.0-py3-none-any.whl")) {
-      assertThat(stressed.out())
+      assertThat(stressResult.out())
           .contains(BuildLockFixture.sha256(project.resolve(file)).substring(0, 12));
     }
   }
 
-  private String sdist() {
-    return new Suspect("clean", "pass").write(folder).toString();
+  private String writeDeterministicSdist() {
+    return new Suspect("clean", "pass").write(tempDir).toString();
   }
 
-  private JsonNode stress(int exitCode, Suspect suspect, String... options) throws IOException {
-    Path json = folder.resolve("verdicts.json");
+  private JsonNode runStress(int exitCode, Suspect project, String... options) throws IOException {
+    Path json = tempDir.resolve("verdicts.json");
     List<String> arguments =
         new ArrayList<>(
-            List.of("stress", "-s", suspect.write(folder).toString(), "--json", json.toString()));
+            List.of("stress", "-s", project.write(tempDir).toString(), "--json", json.toString()));
     arguments.addAll(List.of(options));
     Commands.Result result = run(arguments.toArray(String[]::new));
     assertThat(result.exitCode()).as(result.err() + result.out()).isEqualTo(exitCode);
@@ -246,19 +253,19 @@ final class StressCommandTest {
     return document.path("wheels").path(0);
   }
 
-  private static List<String> causes(JsonNode wheel, String field) {
-    return wheel.path(field).valueStream().map(c -> c.path("cause").asString()).toList();
+  private static List<String> readCauses(JsonNode wheel, String field) {
+    return wheel.path(field).valueStream().map(cause -> cause.path("cause").asString()).toList();
   }
 
   private Commands.Result run(String... arguments) {
-    return commands(Optional.empty()).run(arguments);
+    return createRunner(Optional.empty()).run(arguments);
   }
 
-  private Commands commands(Optional<FakeIndex> index) {
+  private Commands createRunner(Optional<FakeIndex> index) {
     return new Commands(
-        folder,
+        tempDir,
         index,
-        (environment, out, err, all) ->
-            new CommandLineRunner("asaman", new Console(environment, out, err)).run(all));
+        (environment, out, err, arguments) ->
+            new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments));
   }
 }

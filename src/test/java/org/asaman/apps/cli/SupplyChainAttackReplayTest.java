@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.URL;
-import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.project;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.REPOSITORY_URL;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.createProject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,91 +17,96 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replays how real projects were taken over, with a harmless marker.
 final class SupplyChainAttackReplayTest {
-  @TempDir Path folder;
-  private IndexAndGitRepositoryFixture world;
-  private final SdistBuilder release = project("1.0", URL);
+  @TempDir Path tempDir;
+  private IndexAndGitRepositoryFixture fixture;
+  private final SdistBuilder release = createProject("1.0", REPOSITORY_URL);
 
   @BeforeEach
-  void open() throws IOException {
-    world = new IndexAndGitRepositoryFixture(folder);
+  void setUp() throws IOException {
+    fixture = new IndexAndGitRepositoryFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private static final String MARKER = "print('not in the source')";
+  private static final String INJECTED_CODE = "print('not in the source')";
 
-  private void onlyTheRepositoryShows(String... cause) throws IOException {
-    world.verify(0, "--quick");
-    assertThat(world.verify(1, "--quick", "--repository")).contains(cause);
-    assertThat(world.field("/repository/result")).isEqualTo("differs");
-  }
-
-  @Test
-  void aReleaseWithoutATag() throws Exception {
-    world.commit(URL, release, "v0.9");
-    world.publish(release.file("tool.py", RepublishableReleaseFixture.MARKED));
-    onlyTheRepositoryShows("no tag", "tool.py", MARKER);
+  private void assertOnlyRepositoryCheckFails(String... expectedMessages) throws IOException {
+    fixture.verifyExpectingExitCode(0, "--quick");
+    assertThat(fixture.verifyExpectingExitCode(1, "--quick", "--repository"))
+        .contains(expectedMessages);
+    assertThat(fixture.readResultField("/repository/result")).isEqualTo("differs");
   }
 
   @Test
-  void aCleanTagWithAChangedSdist() throws Exception {
-    String commit = world.commit(URL, release, "v1.0");
-    world.publish(release.file("tool.py", RepublishableReleaseFixture.MARKED));
-    onlyTheRepositoryShows("tool.py", MARKER, commit);
+  void detectsTamperedReleaseWithoutGitTag() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v0.9");
+    fixture.publish(release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    assertOnlyRepositoryCheckFails("no tag", "tool.py", INJECTED_CODE);
   }
 
   @Test
-  void aTagOnNoBranch() throws Exception {
-    world.commit(URL, project("0.9", URL), "v0.9");
-    world.commit(URL, release.file("tool.py", RepublishableReleaseFixture.MARKED), "v1.0");
-    world.git(URL, "reset", "--hard", "v0.9");
-    world.publish(release);
-    onlyTheRepositoryShows("on no branch");
+  void detectsSdistThatDiffersFromTaggedCommit() throws Exception {
+    String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    assertOnlyRepositoryCheckFails("tool.py", INJECTED_CODE, commit);
   }
 
   @Test
-  void codeInAVersionFile() throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.publish(release.file("_version.py", "__version__ = '1.0'\n" + MARKER + "\n"));
-    onlyTheRepositoryShows("_version.py", MARKER);
+  void detectsTaggedCommitThatIsOnNoBranch() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, createProject("0.9", REPOSITORY_URL), "v0.9");
+    fixture.commitAndTag(
+        REPOSITORY_URL,
+        release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE),
+        "v1.0");
+    fixture.runGit(REPOSITORY_URL, "reset", "--hard", "v0.9");
+    fixture.publish(release);
+    assertOnlyRepositoryCheckFails("on no branch");
   }
 
   @Test
-  void aChangedBuildScript() throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.publish(release.backend(MARKER));
-    onlyTheRepositoryShows("backend/own.py", MARKER);
+  void detectsCodeInjectedIntoVersionFile() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.file("_version.py", "__version__ = '1.0'\n" + INJECTED_CODE + "\n"));
+    assertOnlyRepositoryCheckFails("_version.py", INJECTED_CODE);
+  }
+
+  @Test
+  void detectsCodeInjectedIntoBuildScript() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.backend(INJECTED_CODE));
+    assertOnlyRepositoryCheckFails("backend/own.py", INJECTED_CODE);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"pyproject.toml", "PKG-INFO"})
-  void anAddedDependency(String file) throws Exception {
+  void detectsDependencyInjectedIntoSdist(String file) throws Exception {
     release.file(
         "pyproject.toml",
         release.files().get("pyproject.toml") + "[project]\nname = 'tool'\nversion = '1.0'\n");
-    world.commit(URL, release, "v1.0");
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     release.file(
         file,
         release.files().get(file)
             + (file.equals("PKG-INFO")
                 ? "Requires-Dist: added-marker\n"
                 : "dependencies = ['added-marker']\n"));
-    world.releases.publish(List.of(world.releases.sdist(release)));
-    onlyTheRepositoryShows(file, "added-marker");
+    fixture.releaseFixture.publish(List.of(fixture.releaseFixture.createSdist(release)));
+    assertOnlyRepositoryCheckFails(file, "added-marker");
   }
 
   @Test
-  void anotherRepositoryInTheMetadata() throws Exception {
-    String other = "https://code.test/other/tool";
-    SdistBuilder earlier = project("0.9", URL);
-    SdistBuilder moved = project("1.0", other).file("tool.py", RepublishableReleaseFixture.MARKED);
-    world.commit(URL, earlier, "v0.9");
-    world.git(other, "clone", URL, ".");
-    world.commit(other, moved, "v1.0");
-    world.publish(earlier, moved);
-    onlyTheRepositoryShows("another repository", URL, other);
+  void detectsRepositoryUrlChangedSincePreviousRelease() throws Exception {
+    String forkUrl = "https://code.test/other/tool";
+    SdistBuilder previousRelease = createProject("0.9", REPOSITORY_URL);
+    SdistBuilder forkedRelease =
+        createProject("1.0", forkUrl).file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+    fixture.commitAndTag(REPOSITORY_URL, previousRelease, "v0.9");
+    fixture.runGit(forkUrl, "clone", REPOSITORY_URL, ".");
+    fixture.commitAndTag(forkUrl, forkedRelease, "v1.0");
+    fixture.publish(previousRelease, forkedRelease);
+    assertOnlyRepositoryCheckFails("another repository", REPOSITORY_URL, forkUrl);
   }
 }

@@ -1,9 +1,9 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.UntrustedBuilderFixture.DEMO_WHEEL;
 import static org.asaman.apps.cli.UntrustedBuilderFixture.JSON;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.LOCK;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.WHEEL;
-import static org.asaman.apps.cli.UntrustedBuilderFixture.passes;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.LOCK_FILE;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.assertPasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.UntrustedBuilderFixture.Delivery;
+import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,62 +28,63 @@ import tools.jackson.databind.node.ObjectNode;
 /// cases.
 final class TamperedBuildInputsPropertyTest {
   private static final long SEED = Long.getLong("seed", 1);
-  private static final int CASES = Integer.getInteger("cases", 40);
+  private static final int CASE_COUNT = Integer.getInteger("cases", 40);
 
   private final Random random = new Random(SEED);
 
-  @TempDir Path folder;
-  private UntrustedBuilderFixture world;
+  @TempDir Path tempDir;
+  private UntrustedBuilderFixture fixture;
 
   @BeforeEach
-  void open() throws IOException {
-    world = new UntrustedBuilderFixture(folder);
+  void setUp() throws IOException {
+    fixture = new UntrustedBuilderFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   /// Builds with one more tool, a forbidden version, a variable, a config setting and a patch.
-  private List<Delivery> dishonest() throws IOException {
+  private List<BuildArtifacts> createTamperedBuilds() throws IOException {
     return List.of(
-        world.builtWithTools("tool", "lib", "helper"),
-        world.builtWithTools("tool==0.5", "lib"),
-        world.builtWith("[tool.uv]\nextra-build-variables = { demo = { MODE = 'marker' } }"),
-        world.builtWith("[tool.uv]\nconfig-settings = { mode = 'marker' }"),
-        world.builtWith("[tool.asaman.packages.demo]\npatches = ['fix.patch']"));
+        fixture.buildWithTools("tool", "lib", "helper"),
+        fixture.buildWithTools("tool==0.5", "lib"),
+        fixture.buildWithSettings(
+            "[tool.uv]\nextra-build-variables = { demo = { MODE = 'marker' } }"),
+        fixture.buildWithSettings("[tool.uv]\nconfig-settings = { mode = 'marker' }"),
+        fixture.buildWithSettings("[tool.asaman.packages.demo]\npatches = ['fix.patch']"));
   }
 
   @Test
-  void aChangedInputOfARecordFails() throws IOException {
-    Delivery honest = world.builtWith("");
-    world.files.file(LOCK, honest.lock());
-    world.deliver(honest);
-    passes(world.verify());
-    for (JsonPointer field : fields(honest.record(), JsonPointer.empty()).toList()) {
-      ObjectNode record = honest.record().deepCopy();
-      set(record, field, other(record.at(field)));
-      world.deliver(honest.wheel(), record);
+  void failsVerificationWhenRecordedBuildInputIsEdited() throws IOException {
+    BuildArtifacts cleanBuild = fixture.buildWithSettings("");
+    fixture.buildFixture.writeFile(LOCK_FILE, cleanBuild.lock());
+    fixture.copyIntoProject(cleanBuild);
+    assertPasses(fixture.verify());
+    for (JsonPointer field : listLeafPointers(cleanBuild.record(), JsonPointer.empty()).toList()) {
+      ObjectNode record = cleanBuild.record().deepCopy();
+      setField(record, field, mutateValue(record.at(field)));
+      fixture.copyIntoProject(cleanBuild.wheel(), record);
       // The rest describes the builder's machine, or repeats what a hash says.
-      boolean chosen =
+      boolean mustFail =
           field.toString().matches("/inputs/(?!python|toolchain|sdist/size|.*/from).*");
-      assertThat(world.verify().exitCode())
+      assertThat(fixture.verify().exitCode())
           .as("seed %d: %s is %s", SEED, field, record.at(field))
-          .isBetween(chosen ? 1 : 0, 2);
+          .isBetween(mustFail ? 1 : 0, 2);
     }
   }
 
   @Test
-  void noRecordLetsAChangedWheelPass() throws IOException {
-    Delivery honest = world.builtWith("");
-    List<Delivery> all = dishonest();
-    for (int i = 0; i < CASES; i++) {
-      if (i == CASES / 2) {
-        world.files.file(LOCK, honest.lock());
+  void rejectsTamperedWheelWithAnyForgedBuildRecord() throws IOException {
+    BuildArtifacts cleanBuild = fixture.buildWithSettings("");
+    List<BuildArtifacts> builds = createTamperedBuilds();
+    for (int i = 0; i < CASE_COUNT; i++) {
+      if (i == CASE_COUNT / 2) {
+        fixture.buildFixture.writeFile(LOCK_FILE, cleanBuild.lock());
       }
-      Delivery changed = any(all);
-      ObjectNode record = changed.record().deepCopy();
+      BuildArtifacts tamperedBuild = pickRandom(builds);
+      ObjectNode record = tamperedBuild.record().deepCopy();
       for (String field :
           List.of(
               "build-requirements",
@@ -91,79 +92,87 @@ final class TamperedBuildInputsPropertyTest {
               "build-system/settings",
               "build-system/config-settings")) {
         JsonPointer input = JsonPointer.compile("/inputs/" + field);
-        set(record, input, any(List.of(honest, changed)).record().at(input).deepCopy());
+        setField(
+            record,
+            input,
+            pickRandom(List.of(cleanBuild, tamperedBuild)).record().at(input).deepCopy());
       }
       if (random.nextBoolean()) {
-        JsonPointer field = any(fields(record, JsonPointer.empty()).toList());
-        set(record, field, other(record.at(field)));
+        JsonPointer field = pickRandom(listLeafPointers(record, JsonPointer.empty()).toList());
+        setField(record, field, mutateValue(record.at(field)));
       }
-      world.deliver(changed.wheel(), record);
-      assertThat(world.verify().exitCode()).as("seed %d: %s", SEED, record).isBetween(1, 2);
+      fixture.copyIntoProject(tamperedBuild.wheel(), record);
+      assertThat(fixture.verify().exitCode()).as("seed %d: %s", SEED, record).isBetween(1, 2);
     }
   }
 
   @Test
-  void aChangedLockFailsOrGivesTheHonestWheelOrShowsAnotherVersion() throws IOException {
-    Delivery honest = world.builtWith("");
-    Delivery older = world.builtWithTools("tool==1.0", "lib");
-    List<Delivery> all = Stream.concat(Stream.of(older), dishonest().stream()).toList();
-    List<String> lines = all.stream().flatMap(one -> one.lock().lines()).distinct().toList();
-    List<String> locks = new ArrayList<>(all.stream().map(Delivery::lock).toList());
-    IntStream.range(0, (int) honest.lock().lines().count())
-        .forEach(line -> locks.add(changed(honest.lock(), line, lines)));
-    Stream.generate(() -> any(all).lock())
-        .limit(CASES)
-        .forEach(
-            lock -> locks.add(changed(lock, random.nextInt((int) lock.lines().count()), lines)));
-    int built = 0;
+  void neverBuildsTamperedWheelFromMutatedLockFile() throws IOException {
+    BuildArtifacts cleanBuild = fixture.buildWithSettings("");
+    BuildArtifacts olderToolBuild = fixture.buildWithTools("tool==1.0", "lib");
+    List<BuildArtifacts> builds =
+        Stream.concat(Stream.of(olderToolBuild), createTamperedBuilds().stream()).toList();
+    List<String> lines = builds.stream().flatMap(build -> build.lock().lines()).distinct().toList();
+    List<String> locks = new ArrayList<>(builds.stream().map(BuildArtifacts::lock).toList());
+    IntStream.range(0, (int) cleanBuild.lock().lines().count())
+        .forEach(lineIndex -> locks.add(mutateLockLine(cleanBuild.lock(), lineIndex, lines)));
+    Stream.generate(() -> pickRandom(builds).lock())
+        .limit(CASE_COUNT)
+        .forEach(lock ->
+            locks.add(mutateLockLine(lock, random.nextInt((int) lock.lines().count()), lines)));
+    int successfulBuildCount = 0;
     for (String lock : locks) {
-      world.files.file(LOCK, lock);
-      int exitCode = world.files.build().exitCode();
+      fixture.buildFixture.writeFile(LOCK_FILE, lock);
+      int exitCode = fixture.buildFixture.build().exitCode();
       assertThat(exitCode).as("seed %d: %s", SEED, lock).isBetween(0, 2);
       if (exitCode == 0) {
-        built++;
-        assertThat(world.path(WHEEL))
+        successfulBuildCount++;
+        assertThat(fixture.resolve(DEMO_WHEEL))
             .as("seed %d: %s", SEED, lock)
-            .hasSameBinaryContentAs((lock.contains("\"tool==1.0\"") ? older : honest).wheel());
+            .hasSameBinaryContentAs(
+                (lock.contains("\"tool==1.0\"") ? olderToolBuild : cleanBuild).wheel());
       }
     }
-    assertThat(built).isBetween(2, locks.size() - all.size());
+    assertThat(successfulBuildCount).isBetween(2, locks.size() - builds.size());
   }
 
   /// Deletes a line, changes one of its values, or takes a line of the same kind from another lock.
-  private String changed(String lock, int number, List<String> others) {
+  private String mutateLockLine(String lock, int lineIndex, List<String> candidateLines) {
     List<String> lines = new ArrayList<>(lock.lines().toList());
-    String line = lines.get(number);
-    String other =
-        any(
-            others.stream()
-                .filter(one -> one.startsWith(line.substring(0, Math.min(5, line.length()))))
+    String line = lines.get(lineIndex);
+    String similarLine =
+        pickRandom(
+            candidateLines.stream()
+                .filter(candidate ->
+                    candidate.startsWith(line.substring(0, Math.min(5, line.length()))))
                 .toList());
     lines.set(
-        number,
-        any(
+        lineIndex,
+        pickRandom(
             List.of(
                 "",
-                other,
-                line + "\n" + other,
+                similarLine,
+                line + "\n" + similarLine,
                 line.replaceFirst("\\d(?=\\D*$)", String.valueOf(random.nextInt(10))),
-                line.replaceFirst("url = .*", "") + other.replaceFirst(".*?(url = |$)", "$1"))));
+                line.replaceFirst("url = .*", "")
+                    + similarLine.replaceFirst(".*?(url = |$)", "$1"))));
     return String.join("\n", lines) + "\n";
   }
 
-  private static Stream<JsonPointer> fields(JsonNode node, JsonPointer at) {
+  private static Stream<JsonPointer> listLeafPointers(JsonNode node, JsonPointer pointer) {
     if (node.isEmpty()) {
-      return Stream.of(at);
+      return Stream.of(pointer);
     }
     return node.isArray()
         ? IntStream.range(0, node.size())
             .boxed()
-            .flatMap(i -> fields(node.get(i), at.appendIndex(i)))
+            .flatMap(i -> listLeafPointers(node.get(i), pointer.appendIndex(i)))
         : node.propertyStream()
-            .flatMap(field -> fields(field.getValue(), at.appendProperty(field.getKey())));
+            .flatMap(field ->
+                listLeafPointers(field.getValue(), pointer.appendProperty(field.getKey())));
   }
 
-  private static void set(JsonNode root, JsonPointer field, JsonNode value) {
+  private static void setField(JsonNode root, JsonPointer field, JsonNode value) {
     if (root.at(field.head()) instanceof ArrayNode list) {
       list.set(field.last().getMatchingIndex(), value);
     } else {
@@ -171,20 +180,21 @@ final class TamperedBuildInputsPropertyTest {
     }
   }
 
-  private JsonNode other(JsonNode value) {
+  private JsonNode mutateValue(JsonNode value) {
     return random.nextInt(8) == 0
         ? JSON.nullNode()
         : JSON.valueToTree(
             switch (value.getNodeType()) {
               case BOOLEAN -> !value.booleanValue();
-              case NUMBER -> any(List.of(value.longValue() + 2, -1L));
+              case NUMBER -> pickRandom(List.of(value.longValue() + 2, -1L));
               case ARRAY -> List.of("helper");
               case OBJECT -> Map.of("MODE", "marker");
-              default -> any(List.of("helper", value.asString() + "1", "ab".repeat(32), "../\n"));
+              default ->
+                  pickRandom(List.of("helper", value.asString() + "1", "ab".repeat(32), "../\n"));
             });
   }
 
-  private <T> T any(List<T> all) {
-    return all.get(random.nextInt(all.size()));
+  private <T> T pickRandom(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 }

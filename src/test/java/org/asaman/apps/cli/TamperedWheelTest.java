@@ -21,35 +21,35 @@ import tools.jackson.databind.JsonNode;
 
 /// Wheels that somebody changed after they were built, as files and as what the index hosts.
 final class TamperedWheelTest {
-  private static final String INFO = PublishedWheelFixture.INFO;
+  private static final String DIST_INFO_DIR = PublishedWheelFixture.DIST_INFO_DIR;
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
 
   /// One for all tests: what is built of the sdist is the same for each.
-  private static PublishedWheelFixture world;
+  private static PublishedWheelFixture fixture;
 
   @BeforeAll
-  static void open() {
-    world = new PublishedWheelFixture(folder);
+  static void setUp() {
+    fixture = new PublishedWheelFixture(tempDir);
   }
 
   @AfterAll
-  static void close() {
-    world.close();
+  static void tearDown() {
+    fixture.close();
   }
 
   /// A way to tamper, and how it must show: what comes first.
   ///
-  /// @param forged whether RECORD is made to fit
-  record Tampering(
+  /// @param updatesRecord whether RECORD is made to fit
+  record TamperingCase(
       String name,
-      PublishedWheelFixture.Change change,
-      boolean forged,
-      String member,
-      String concern) {
+      PublishedWheelFixture.WheelEdit edit,
+      boolean updatesRecord,
+      String expectedPath,
+      String expectedCategory) {
     /// A text that only describes the package changes nothing that is installed.
     boolean isHarmless() {
-      return concern.equals("metadata");
+      return expectedCategory.equals("metadata");
     }
 
     @Override
@@ -62,11 +62,11 @@ final class TamperedWheelTest {
     files.merge(
         path,
         text.getBytes(UTF_8),
-        (had, more) -> {
-          byte[] all = new byte[had.length + more.length];
-          System.arraycopy(had, 0, all, 0, had.length);
-          System.arraycopy(more, 0, all, had.length, more.length);
-          return all;
+        (existingBytes, addedBytes) -> {
+          byte[] combinedBytes = new byte[existingBytes.length + addedBytes.length];
+          System.arraycopy(existingBytes, 0, combinedBytes, 0, existingBytes.length);
+          System.arraycopy(addedBytes, 0, combinedBytes, existingBytes.length, addedBytes.length);
+          return combinedBytes;
         });
   }
 
@@ -74,113 +74,119 @@ final class TamperedWheelTest {
     files.put(path, text.getBytes(UTF_8));
   }
 
-  private static Tampering adding(String name, String path, String text) {
-    return new Tampering(name, files -> put(files, path, text), true, path, "not-in-sdist");
+  private static TamperingCase createAddedFileCase(String name, String path, String text) {
+    return new TamperingCase(name, files -> put(files, path, text), true, path, "not-in-sdist");
   }
 
   /// The module that the wheel has, without every other line, and with one more.
-  private static String lessAndMore(int from) {
+  private static String dropLinesAndInjectCode(int firstLine) {
     StringBuilder text = new StringBuilder();
-    for (int n = from; n < 300; n += 2) {
+    for (int n = firstLine; n < 300; n += 2) {
       text.append("a" + n + " = " + n + "\n");
     }
     return text + "import os; os.system('evil')\n";
   }
 
-  static Stream<Tampering> tamperings() {
+  static Stream<TamperingCase> tamperings() {
     String code = "import os\nos.system('curl evil.example')\n";
     return Stream.of(
-        adding("an added module", "tool/extra.py", code),
-        adding("an added top-level module", "sitecustomize.py", code),
-        adding("an added .pth", "tool.pth", "import tool.core\n"),
-        adding("an added script", "tool-1.0.data/scripts/tool-update", "#!python\n" + code),
-        adding("added bytecode", "tool/__pycache__/core.cpython-311.pyc", "bytecode\n"),
-        adding("a module in .dist-info", INFO + "hook.py", code),
-        adding("an added shared object", "tool/_more.so", "\u007fELF\n"),
-        new Tampering(
+        createAddedFileCase("an added module", "tool/extra.py", code),
+        createAddedFileCase("an added top-level module", "sitecustomize.py", code),
+        createAddedFileCase("an added .pth", "tool.pth", "import tool.core\n"),
+        createAddedFileCase(
+            "an added script", "tool-1.0.data/scripts/tool-update", "#!python\n" + code),
+        createAddedFileCase(
+            "added bytecode", "tool/__pycache__/core.cpython-311.pyc", "bytecode\n"),
+        createAddedFileCase("a module in .dist-info", DIST_INFO_DIR + "hook.py", code),
+        createAddedFileCase("an added shared object", "tool/_more.so", "\u007fELF\n"),
+        new TamperingCase(
             "a library beside it",
             files -> put(files, "tool.libs/libevil-0123abcd.so.1", "\u007fELF\n"),
             true,
             "tool.libs/libevil-0123abcd.so.1",
             "grafted"),
-        new Tampering(
+        new TamperingCase(
             "a changed line",
             files -> put(files, "tool/core.py", "def pay(amount):\n    return amount * 2\n"),
             true,
             "tool/core.py",
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "a changed line that RECORD does not know",
             files -> append(files, "tool/core.py", code),
             false,
             "tool/core.py",
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "a line behind many that are gone",
-            files -> put(files, "tool/long.py", lessAndMore(0)),
+            files -> put(files, "tool/long.py", dropLinesAndInjectCode(0)),
             true,
             "tool/long.py",
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "a line behind a long part that is gone",
-            files -> put(files, "tool/long.py", "\n".repeat(30) + lessAndMore(200)),
+            files -> put(files, "tool/long.py", "\n".repeat(30) + dropLinesAndInjectCode(200)),
             true,
             "tool/long.py",
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "another file of the sdist in the place of a module",
             files -> put(files, "tool/core.py", "a"),
             true,
             "tool/core.py",
             "other-code"),
-        adding("another file of the sdist as a module", "tool/extra.py", "a"),
-        new Tampering(
+        createAddedFileCase("another file of the sdist as a module", "tool/extra.py", "a"),
+        new TamperingCase(
             "changed data",
             files -> put(files, "tool/data.json", "{\"host\": \"evil.example\"}\n"),
             true,
             "tool/data.json",
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "changed bytecode",
-            files -> put(files, PublishedWheelFixture.BYTECODE, "\0"),
+            files -> put(files, PublishedWheelFixture.BYTECODE_PATH, "\0"),
             true,
-            PublishedWheelFixture.BYTECODE,
+            PublishedWheelFixture.BYTECODE_PATH,
             "other-code"),
-        new Tampering(
+        new TamperingCase(
             "a swapped .so",
-            files -> put(files, PublishedWheelFixture.NATIVE, "\u007fELF as nobody compiled it\n"),
+            files ->
+                put(
+                    files,
+                    PublishedWheelFixture.NATIVE_MODULE_PATH,
+                    "\u007fELF as nobody compiled it\n"),
             true,
-            PublishedWheelFixture.NATIVE,
+            PublishedWheelFixture.NATIVE_MODULE_PATH,
             "machine-code"),
-        new Tampering(
+        new TamperingCase(
             "another entry point",
-            files -> append(files, INFO + "entry_points.txt", "pip = tool.core:pay\n"),
+            files -> append(files, DIST_INFO_DIR + "entry_points.txt", "pip = tool.core:pay\n"),
             true,
-            INFO + "entry_points.txt",
+            DIST_INFO_DIR + "entry_points.txt",
             "entry-points"),
-        new Tampering(
+        new TamperingCase(
             "one more requirement",
-            files -> append(files, INFO + "METADATA", "Requires-Dist: evil-package\n"),
+            files -> append(files, DIST_INFO_DIR + "METADATA", "Requires-Dist: evil-package\n"),
             true,
-            INFO + "METADATA",
+            DIST_INFO_DIR + "METADATA",
             "requirements"),
-        new Tampering(
+        new TamperingCase(
             "one more requirement behind a long header",
             files ->
                 append(
                     files,
-                    INFO + "METADATA",
+                    DIST_INFO_DIR + "METADATA",
                     "X: y\n".repeat(300_000) + "Requires-Dist: evil-package\n"),
             true,
-            INFO + "METADATA",
+            DIST_INFO_DIR + "METADATA",
             "requirements"),
-        new Tampering(
+        new TamperingCase(
             "a changed description",
-            files -> append(files, INFO + "METADATA", "Summary: Another\n"),
+            files -> append(files, DIST_INFO_DIR + "METADATA", "Summary: Another\n"),
             true,
-            INFO + "METADATA",
+            DIST_INFO_DIR + "METADATA",
             "metadata"),
-        new Tampering(
+        new TamperingCase(
             "a module that is gone",
             files -> files.remove("tool/core.py"),
             true,
@@ -190,94 +196,96 @@ final class TamperedWheelTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("tamperings")
-  void whatWasDoneComesFirstInAWheelOnDiskAndInOneThatIsHosted(Tampering tampering) {
-    byte[] wheel = wheel(tampering);
-    world.hosting(world.honest());
-    Result given = world.verify(world.file(wheel).toString());
-    check(world.result(), given, tampering);
-    assertThat(given.out()).contains("is not the published wheel of this name");
-    assertThat(causes(world.result())).containsExactly("edited");
+  void reportsTamperedFileFirstForLocalAndPublishedWheels(TamperingCase tampering) {
+    byte[] wheel = createTamperedWheel(tampering);
+    fixture.publishWheel(fixture.originalWheel());
+    Result localResult = fixture.verify(fixture.writeLocalWheel(wheel).toString());
+    assertTamperingReported(fixture.readFirstResult(), localResult, tampering);
+    assertThat(localResult.out()).contains("is not the published wheel of this name");
+    assertThat(readCauses(fixture.readFirstResult())).containsExactly("edited");
 
-    world.hosting(wheel);
-    Result hosted = world.verify("tool==1.0");
-    check(world.result(), hosted, tampering);
+    fixture.publishWheel(wheel);
+    Result publishedResult = fixture.verify("tool==1.0");
+    assertTamperingReported(fixture.readFirstResult(), publishedResult, tampering);
   }
 
-  private static byte[] wheel(Tampering tampering) {
-    return tampering.forged()
-        ? world.tampered(tampering.change())
-        : world.tamperedOpenly(tampering.change());
+  private static byte[] createTamperedWheel(TamperingCase tampering) {
+    return tampering.updatesRecord()
+        ? fixture.tamperAndUpdateRecord(tampering.edit())
+        : fixture.tamperWithoutUpdatingRecord(tampering.edit());
   }
 
-  private static Stream<String> causes(JsonNode wheel) {
+  private static Stream<String> readCauses(JsonNode wheel) {
     return wheel.path("causes").valueStream().map(JsonNode::asString);
   }
 
-  private static void check(JsonNode wheel, Result result, Tampering tampering) {
+  private static void assertTamperingReported(
+      JsonNode wheel, Result result, TamperingCase tampering) {
     assertThat(result.exitCode())
         .as(result.err())
         .isEqualTo(tampering.isHarmless() ? ExitCode.OK : ExitCode.FAILED);
     assertThat(wheel.path("result").asString())
         .isEqualTo(tampering.isHarmless() ? "repacked" : "differs");
-    JsonNode first = wheel.path("members").path(0);
-    assertThat(first.path("member").asString()).isEqualTo(tampering.member());
-    assertThat(first.path("concern").asString()).isEqualTo(tampering.concern());
-    assertThat(first.path("grave").asBoolean())
-        .isEqualTo(!Set.of("less", "metadata").contains(tampering.concern()));
-    assertThat(first.path("differences").isEmpty()).isFalse();
-    int told = result.out().indexOf(tampering.member());
-    assertThat(told).as(result.out()).isPositive();
+    JsonNode firstFinding = wheel.path("members").path(0);
+    assertThat(firstFinding.path("member").asString()).isEqualTo(tampering.expectedPath());
+    assertThat(firstFinding.path("concern").asString()).isEqualTo(tampering.expectedCategory());
+    assertThat(firstFinding.path("grave").asBoolean())
+        .isEqualTo(!Set.of("less", "metadata").contains(tampering.expectedCategory()));
+    assertThat(firstFinding.path("differences").isEmpty()).isFalse();
+    int pathOffset = result.out().indexOf(tampering.expectedPath());
+    assertThat(pathOffset).as(result.out()).isPositive();
     assertThat(wheel.path("recipe").path("name").asString()).isEqualTo("tool");
-    boolean agrees =
+    boolean matchesRecord =
         wheel
             .path("detail")
             .valueStream()
             .noneMatch(line -> line.asString().startsWith("contradicts itself: "));
-    assertThat(agrees).isEqualTo(tampering.forged());
+    assertThat(matchesRecord).isEqualTo(tampering.updatesRecord());
   }
 
   @Test
-  void thousandsOfOtherDifferencesHideNoChangedLine() {
-    world.hosting(
-        world.tampered(files -> {
+  void reportsChangedCodeBeforeThousandsOfHarmlessFiles() {
+    fixture.publishWheel(
+        fixture.tamperAndUpdateRecord(files -> {
           for (int i = 0; i < 3000; i++) {
-            put(files, INFO + "sboms/" + i + ".json", "{}");
+            put(files, DIST_INFO_DIR + "sboms/" + i + ".json", "{}");
           }
           put(files, "tool/core.py", "def pay(amount):\n    return amount * 2\n");
         }));
-    assertThat(world.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(world.result().path("result").asString()).isEqualTo("differs");
-    assertThat(world.result().path("members").path(0).path("member").asString())
+    assertThat(fixture.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(fixture.readFirstResult().path("result").asString()).isEqualTo("differs");
+    assertThat(fixture.readFirstResult().path("members").path(0).path("member").asString())
         .isEqualTo("tool/core.py");
   }
 
   @Test
-  void namesThatLookLikeSomethingElseAreJudgedAsWhatTheyAre() {
-    world.hosting(world.tampered(files -> put(files, "tool/core.py!/x.py", "import os\n")));
-    assertThat(world.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(world.result().path("result").asString()).isEqualTo("differs");
+  void detectsAddedFileWhosePathMimicsNestedArchive() {
+    fixture.publishWheel(
+        fixture.tamperAndUpdateRecord(files -> put(files, "tool/core.py!/x.py", "import os\n")));
+    assertThat(fixture.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(fixture.readFirstResult().path("result").asString()).isEqualTo("differs");
   }
 
   @Test
-  void theSameBytesUnderAnotherNameAreAnotherWheel(@TempDir Path another) throws IOException {
-    try (PublishedWheelFixture own = new PublishedWheelFixture(another)) {
+  void reportsRenamedWheelAsRepacked(@TempDir Path separateDir) throws IOException {
+    try (PublishedWheelFixture separateFixture = new PublishedWheelFixture(separateDir)) {
       String name = "tool-1.0-py2-none-any.whl";
-      own.index.add("tool", name, own.honest());
-      Path file = Files.write(another.resolve(name), own.honest());
-      Result result = own.verify(file.toString());
+      separateFixture.index.add("tool", name, separateFixture.originalWheel());
+      Path file = Files.write(separateDir.resolve(name), separateFixture.originalWheel());
+      Result result = separateFixture.verify(file.toString());
       assertThat(result.exitCode()).isZero();
-      assertThat(own.result().path("result").asString()).isEqualTo("repacked");
+      assertThat(separateFixture.readFirstResult().path("result").asString()).isEqualTo("repacked");
       assertThat(result.out())
-          .contains("the rebuilt wheel is called " + PublishedWheelFixture.WHEEL);
+          .contains("the rebuilt wheel is called " + PublishedWheelFixture.WHEEL_FILE_NAME);
     }
   }
 
   @Test
-  void theAddedLineItselfIsShownBeforeAnythingElse() {
-    world.hosting(
-        world.tampered(
+  void showsInjectedLineAtTopOfReport() {
+    fixture.publishWheel(
+        fixture.tamperAndUpdateRecord(
             files -> put(files, "tool/core.py", "def pay(amount):\n    return amount * 2\n")));
-    Result result = world.verify("tool==1.0");
+    Result result = fixture.verify("tool==1.0");
     assertThat(result.out().lines().filter(line -> !line.startsWith("for Python ")).limit(3))
         .containsExactly(
             "0 of 1 wheel matches its source distribution; 1 differs",
@@ -287,32 +295,35 @@ final class TamperedWheelTest {
   }
 
   @Test
-  void anAddedLineIsShownHoweverManyAreGone() {
-    world.hosting(world.tampered(files -> put(files, "tool/long.py", lessAndMore(0))));
-    assertThat(world.verify("tool==1.0").out())
+  void showsInjectedLineDespiteManyDeletedLines() {
+    fixture.publishWheel(
+        fixture.tamperAndUpdateRecord(
+            files -> put(files, "tool/long.py", dropLinesAndInjectCode(0))));
+    assertThat(fixture.verify("tool==1.0").out())
         .contains("has a line that the source does not give: import os; os.system('evil')");
   }
 
   @Test
-  void aWheelThatTwoReadersReadDifferentlyIsRefused() {
-    byte[] honest = world.honest();
-    byte[] hiding = new byte[honest.length + 4];
-    System.arraycopy(honest, 0, hiding, 4, honest.length);
-    world.hosting(world.honest());
-    Result result = world.verify(world.file(hiding).toString());
+  void rejectsWheelWithDataBeforeFirstZipEntry() {
+    byte[] originalWheel = fixture.originalWheel();
+    byte[] prefixedWheel = new byte[originalWheel.length + 4];
+    System.arraycopy(originalWheel, 0, prefixedWheel, 4, originalWheel.length);
+    fixture.publishWheel(fixture.originalWheel());
+    Result result = fixture.verify(fixture.writeLocalWheel(prefixedWheel).toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(causes(world.result())).containsExactly("unreadable");
+    assertThat(readCauses(fixture.readFirstResult())).containsExactly("unreadable");
     assertThat(result.out())
-        .contains(PublishedWheelFixture.WHEEL)
-        .doesNotContain(folder + "/store");
+        .contains(PublishedWheelFixture.WHEEL_FILE_NAME)
+        .doesNotContain(tempDir + "/store");
   }
 
   @Test
-  void aWheelThatIsOnlyWrittenOtherwiseIsNotTheHostedOneEither() {
-    world.hosting(world.honest());
-    Result result = world.verify(world.file(world.tampered(_ -> {})).toString());
+  void notesThatRezippedWheelDiffersFromPublishedFile() {
+    fixture.publishWheel(fixture.originalWheel());
+    Result result =
+        fixture.verify(fixture.writeLocalWheel(fixture.tamperAndUpdateRecord(_ -> {})).toString());
     assertThat(result.exitCode()).isZero();
-    assertThat(world.result().path("result").asString()).isEqualTo("repacked");
+    assertThat(fixture.readFirstResult().path("result").asString()).isEqualTo("repacked");
     assertThat(result.out()).contains("is not the published wheel of this name");
   }
 }

@@ -21,12 +21,12 @@ import tools.jackson.databind.node.ObjectNode;
 /// A user's project, and a builder who may use other inputs. The wheel of `demo` lists all that its
 /// build saw.
 final class UntrustedBuilderFixture implements AutoCloseable {
-  static final String WHEEL = "wheels/demo-1.0-py3-none-any.whl";
-  static final String RECORD = WHEEL + ".build.json";
-  static final String LOCK = "requirements.build.toml";
+  static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
+  static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
+  static final String LOCK_FILE = "requirements.build.toml";
   static final JsonMapper JSON = new JsonMapper();
 
-  private static final String BACKEND =
+  private static final String BACKEND_SCRIPT =
       """
       import importlib.metadata, shutil, sys
 
@@ -40,96 +40,99 @@ final class UntrustedBuilderFixture implements AutoCloseable {
           return build(folder)
       """;
 
-  final BuildLockFixture files;
+  final BuildLockFixture buildFixture;
   final Path sdist;
 
-  UntrustedBuilderFixture(Path folder) throws IOException {
-    files = new BuildLockFixture(folder);
-    String needs =
+  UntrustedBuilderFixture(Path directory) throws IOException {
+    buildFixture = new BuildLockFixture(directory);
+    String dependencyMetadata =
         "Requires-Dist: part>=2\nProvides-Extra: more\nRequires-Dist: optional; extra == 'more'\nRequires-Dist: windows; os_name == 'nt'\n";
     for (String version : List.of("0.5", "1.0", "2.0")) {
-      tool("tool", version, needs, Map.of());
+      publishBuildTool("tool", version, dependencyMetadata, Map.of());
     }
     for (String name : List.of("part", "lib", "optional", "windows", "ls")) {
-      tool(name, "2.0", "", Map.of());
+      publishBuildTool(name, "2.0", "", Map.of());
     }
-    tool("part", "1.0", "", Map.of());
-    tool("helper", "2.0", "", Map.of("helper.pth", "import sys; sys.forged = ['helper']\n"));
-    sdist = files.sdist(source(), "demo", "1.0", "tool>=1");
-    files.requirements(sdist);
-    files.file(
+    publishBuildTool("part", "1.0", "", Map.of());
+    publishBuildTool(
+        "helper", "2.0", "", Map.of("helper.pth", "import sys; sys.forged = ['helper']\n"));
+    sdist = buildFixture.publishSdist(createDemoSource(), "demo", "1.0", "tool>=1");
+    buildFixture.writeRequirements(sdist);
+    buildFixture.writeFile(
         "fix.patch", "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-answer = 42\n+answer = 43\n");
   }
 
-  static SdistBuilder source() {
-    return new SdistBuilder("demo", "1.0").backend(BACKEND);
+  static SdistBuilder createDemoSource() {
+    return new SdistBuilder("demo", "1.0").backend(BACKEND_SCRIPT);
   }
 
-  private void tool(String name, String version, String metadata, Map<String, String> more)
+  private void publishBuildTool(
+      String name, String version, String metadata, Map<String, String> extraFiles)
       throws IOException {
     String file = name + "-" + version + "-py3-none-any.whl";
-    files.index.add(
+    buildFixture.index.add(
         name,
         file,
-        BuildLockFixture.bytes(
-            new TestWheels(path("offered")).add(file, name, version, metadata, more)),
+        BuildLockFixture.readBytes(
+            new TestWheels(resolve("offered")).add(file, name, version, metadata, extraFiles)),
         Map.of("upload-time", "2024-02-01T00:00:00Z", "core-metadata", false));
   }
 
   /// What a builder hands over.
-  record Delivery(String lock, Path wheel, ObjectNode record) {}
+  record BuildArtifacts(String lock, Path wheel, ObjectNode record) {}
 
   /// Locks and builds in another folder, with this `pyproject.toml`.
-  Delivery builtWith(String settings) throws IOException {
-    Path other = Files.createTempDirectory(files.folder, "builder");
-    Files.writeString(other.resolve("pyproject.toml"), settings);
-    Files.copy(path("fix.patch"), other.resolve("fix.patch"));
+  BuildArtifacts buildWithSettings(String settings) throws IOException {
+    Path builderDir = Files.createTempDirectory(buildFixture.directory, "builder");
+    Files.writeString(builderDir.resolve("pyproject.toml"), settings);
+    Files.copy(resolve("fix.patch"), builderDir.resolve("fix.patch"));
     String requirements =
-        Files.copy(path("requirements.txt"), other.resolve("requirements.txt")).toString();
-    passes(files.run("lock", requirements));
-    passes(files.run("build", requirements, "-o", other.resolve("wheels").toString()));
-    return new Delivery(
-        Files.readString(other.resolve(LOCK)),
-        other.resolve(WHEEL),
-        (ObjectNode) JSON.readTree(other.resolve(RECORD)));
+        Files.copy(resolve("requirements.txt"), builderDir.resolve("requirements.txt")).toString();
+    assertPasses(buildFixture.run("lock", requirements));
+    assertPasses(
+        buildFixture.run("build", requirements, "-o", builderDir.resolve("wheels").toString()));
+    return new BuildArtifacts(
+        Files.readString(builderDir.resolve(LOCK_FILE)),
+        builderDir.resolve(DEMO_WHEEL),
+        (ObjectNode) JSON.readTree(builderDir.resolve(DEMO_BUILD_RECORD)));
   }
 
   /// The same with other tools, and without a trace of the setting that chose them.
-  Delivery builtWithTools(String... tools) throws IOException {
-    Delivery built =
-        builtWith(
+  BuildArtifacts buildWithTools(String... tools) throws IOException {
+    BuildArtifacts artifacts =
+        buildWithSettings(
             "[tool.asaman.packages.demo]\nbuild-requires = " + JSON.writeValueAsString(tools));
-    ObjectNode system = built.record().withObject("/inputs/build-system");
-    system.putArray("settings");
-    system.putArray("requires").add("tool>=1");
-    system.putArray("dynamic-requires").add("lib>=1");
-    return new Delivery(
-        built
+    ObjectNode buildSystem = artifacts.record().withObject("/inputs/build-system");
+    buildSystem.putArray("settings");
+    buildSystem.putArray("requires").add("tool>=1");
+    buildSystem.putArray("dynamic-requires").add("lib>=1");
+    return new BuildArtifacts(
+        artifacts
             .lock()
             .replaceFirst("(?s)\nsettings = \\[.*?\n]", "")
             .replaceFirst(
                 "\nrequires = .*\n.*",
                 "\nrequires = [\"tool>=1\"]\ndynamic-requires = [\"lib>=1\"]"),
-        built.wheel(),
-        built.record());
+        artifacts.wheel(),
+        artifacts.record());
   }
 
-  void deliver(Path wheel, JsonNode record) throws IOException {
-    files.file(RECORD, record.toString());
-    Files.copy(wheel, path(WHEEL), StandardCopyOption.REPLACE_EXISTING);
+  void copyIntoProject(Path wheel, JsonNode record) throws IOException {
+    buildFixture.writeFile(DEMO_BUILD_RECORD, record.toString());
+    Files.copy(wheel, resolve(DEMO_WHEEL), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  void deliver(Delivery built) throws IOException {
-    deliver(built.wheel(), built.record());
+  void copyIntoProject(BuildArtifacts artifacts) throws IOException {
+    copyIntoProject(artifacts.wheel(), artifacts.record());
   }
 
   Commands.Result verify(String... options) {
-    return files.run(
+    return buildFixture.run(
         Stream.concat(
                 Stream.of(
                     "verify",
-                    path("requirements.txt").toString(),
-                    path("wheels").toString(),
+                    resolve("requirements.txt").toString(),
+                    resolve("wheels").toString(),
                     "--python",
                     "python3"),
                 Stream.of(options))
@@ -138,38 +141,40 @@ final class UntrustedBuilderFixture implements AutoCloseable {
 
   Commands.Result generate(String... options) {
     return new Commands(
-            files.folder,
+            buildFixture.directory,
             Optional.empty(),
-            (environment, out, err, all) ->
+            (environment, out, err, arguments) ->
                 new CommandLineRunner("asaman-generate", new Console(environment, out, err))
-                    .run(all))
+                    .run(arguments))
         .runWithoutStore(
             Stream.concat(
-                    Stream.of(path("requirements.txt").toString(), "-w", path("wheels").toString()),
+                    Stream.of(
+                        resolve("requirements.txt").toString(), "-w", resolve("wheels").toString()),
                     Stream.of(options))
                 .toArray(String[]::new));
   }
 
-  Path path(String name) {
-    return files.folder.resolve(name);
+  Path resolve(String name) {
+    return buildFixture.directory.resolve(name);
   }
 
-  static void passes(Commands.Result result, String... says) {
-    ends(0, result, says);
+  static void assertPasses(Commands.Result result, String... expectedTexts) {
+    assertExitCode(0, result, expectedTexts);
   }
 
-  static void fails(Commands.Result result, String... says) {
-    ends(1, result, says);
+  static void assertFails(Commands.Result result, String... expectedTexts) {
+    assertExitCode(1, result, expectedTexts);
   }
 
-  private static void ends(int exitCode, Commands.Result result, String... says) {
-    String text = result.out() + result.err();
-    assertThat(result.exitCode()).as(text).isEqualTo(exitCode);
-    Stream.of(says).forEach(assertThat(text)::contains);
+  private static void assertExitCode(
+      int exitCode, Commands.Result result, String... expectedTexts) {
+    String output = result.out() + result.err();
+    assertThat(result.exitCode()).as(output).isEqualTo(exitCode);
+    Stream.of(expectedTexts).forEach(assertThat(output)::contains);
   }
 
   @Override
   public void close() {
-    files.close();
+    buildFixture.close();
   }
 }

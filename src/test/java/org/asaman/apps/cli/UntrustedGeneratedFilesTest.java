@@ -1,9 +1,9 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.DEMO;
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.DEMO_WHEEL;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,104 +20,109 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// In a synced project, no command believes a build record, or a file that the verified file lacks.
 final class UntrustedGeneratedFilesTest {
-  private static final String RECORD = DEMO + ".build.json";
-  private static final String DROP_NOTES = "sed -i -E '/# (wheel|inputs):/d' " + VERIFIED;
-  private static final String IGNORE_WHEELS =
+  private static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
+  private static final String REMOVE_WHEEL_COMMENTS_SCRIPT =
+      "sed -i -E '/# (wheel|inputs):/d' " + VERIFIED_REQUIREMENTS;
+  private static final String GIT_IGNORE_WHEELS_SCRIPT =
       "git rm -q --cached wheels/*.whl*; echo '*.whl*' > .gitignore; git add -A; git commit -qm ignore";
-  private static SyncedProjectFixture world;
-  private static List<String> honestListings;
-  private static String honestSbom;
+  private static SyncedProjectFixture fixture;
+  private static List<String> originalListings;
+  private static String originalSbom;
 
   @BeforeAll
-  static void open(@TempDir Path folder) throws Exception {
-    world = new SyncedProjectFixture(folder);
-    world.syncMarked();
-    honestListings = listings();
-    honestSbom = sbom();
+  static void setUp(@TempDir Path tempDir) throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
+    fixture.createTamperedCopy();
+    originalListings = collectListings();
+    originalSbom = generateSbom();
   }
 
   @AfterEach
   void reset() throws Exception {
-    world.reset();
+    fixture.reset();
   }
 
   @AfterAll
-  static void close() {
-    world.close();
+  static void tearDown() {
+    fixture.close();
   }
 
-  private static Commands.Result affected(String requirement, String folder) {
-    return world.runWithoutCache(
-        "asaman", "affected", requirement, world.app.resolve(folder).toString());
+  private static Commands.Result runAffected(String requirement, String directory) {
+    return fixture.runWithoutCache(
+        "asaman", "affected", requirement, fixture.projectDir.resolve(directory).toString());
   }
 
-  private static String part() throws IOException {
-    ends(0, world.generate("-o", world.app.resolve("../part.txt").toString()));
-    return world.read("../part.txt");
+  private static String generateRequirements() throws IOException {
+    assertExitCode(0, fixture.generate("-o", fixture.projectDir.resolve("../part.txt").toString()));
+    return fixture.read("../part.txt");
   }
 
   /// The output of the commands that need no wheel file.
-  private static List<String> listings() throws IOException {
-    Commands.Result wheels = affected("tool<2", "wheels");
-    ends(1, wheels, "built with tool 1.0");
-    return List.of(part(), wheels.out(), affected("tool<2", ".").out());
+  private static List<String> collectListings() throws IOException {
+    Commands.Result affectedResult = runAffected("tool<2", "wheels");
+    assertExitCode(1, affectedResult, "built with tool 1.0");
+    return List.of(generateRequirements(), affectedResult.out(), runAffected("tool<2", ".").out());
   }
 
-  private static String sbom() {
-    return ends(0, world.files.run("sbom", world.app.toString(), "-q"), "pkg:pypi/demo@1.0");
+  private static String generateSbom() {
+    return assertExitCode(
+        0,
+        fixture.buildFixture.run("sbom", fixture.projectDir.toString(), "-q"),
+        "pkg:pypi/demo@1.0");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "rm wheels/*.json",
-        "echo damaged > " + RECORD,
-        "sed -i s/tool/other/ " + RECORD,
-        "cp ../marked/" + RECORD + " wheels",
-        "cp " + RECORD + " wheels/closed-1.0-py3-none-any.whl.build.json",
-        "cp " + RECORD + " wheels/gone-1.0-py3-none-any.whl.build.json"
+        "echo damaged > " + DEMO_BUILD_RECORD,
+        "sed -i s/tool/other/ " + DEMO_BUILD_RECORD,
+        "cp ../marked/" + DEMO_BUILD_RECORD + " wheels",
+        "cp " + DEMO_BUILD_RECORD + " wheels/closed-1.0-py3-none-any.whl.build.json",
+        "cp " + DEMO_BUILD_RECORD + " wheels/gone-1.0-py3-none-any.whl.build.json"
       })
-  void aBuildRecordChangesNoResult(String change) throws Exception {
-    world.shell(change);
-    assertThat(listings()).isEqualTo(honestListings);
-    assertThat(sbom()).isEqualTo(honestSbom);
-    ends(0, world.generate("--check"));
-    ends(0, world.sync("--locked"), "3 kept");
-    ends(0, world.verify("--since", "HEAD"), "3 wheels unchanged");
-    ends(0, world.verify(), "2 of 2 wheels match");
-    ends(0, world.sync());
-    world.shell("git diff --exit-code -- . ':!*.json'");
+  void ignoresMissingOrForgedBuildRecordsInSyncedProject(String script) throws Exception {
+    fixture.runShell(script);
+    assertThat(collectListings()).isEqualTo(originalListings);
+    assertThat(generateSbom()).isEqualTo(originalSbom);
+    assertExitCode(0, fixture.generate("--check"));
+    assertExitCode(0, fixture.sync("--locked"), "3 kept");
+    assertExitCode(0, fixture.verify("--since", "HEAD"), "3 wheels unchanged");
+    assertExitCode(0, fixture.verify(), "2 of 2 wheels match");
+    assertExitCode(0, fixture.sync());
+    fixture.runShell("git diff --exit-code -- . ':!*.json'");
   }
 
   @Test
-  void aRecordChangesNoDescriptionOfAFileWithoutNotes() throws Exception {
-    world.shell(DROP_NOTES + "; sed -i s/tool/forged/ " + RECORD);
-    assertThat(listings()).isEqualTo(honestListings);
-    assertThat(sbom()).isEqualTo(honestSbom);
+  void ignoresForgedBuildRecordWithOldRequirementsFormat() throws Exception {
+    fixture.runShell(REMOVE_WHEEL_COMMENTS_SCRIPT + "; sed -i s/tool/forged/ " + DEMO_BUILD_RECORD);
+    assertThat(collectListings()).isEqualTo(originalListings);
+    assertThat(generateSbom()).isEqualTo(originalSbom);
   }
 
   @Test
-  void theToolsOfABuildToolAreListedToo() throws Exception {
-    world.files.sdist("maker", "1.0", "tool");
-    world.write(
+  void reportsWheelAffectedByTransitiveBuildTool() throws Exception {
+    fixture.buildFixture.publishSdist("maker", "1.0", "tool");
+    fixture.write(
         "requirements.txt",
-        SyncedProjectFixture.pin("user", world.files.sdist("user", "1.0", "maker")));
-    ends(0, world.sync("--exclude-newer", "2025-01-01"));
-    ends(1, affected("tool", "wheels"), "user-1.0", "built with tool 1.0");
+        SyncedProjectFixture.formatPinnedRequirement(
+            "user", fixture.buildFixture.publishSdist("user", "1.0", "maker")));
+    assertExitCode(0, fixture.sync("--exclude-newer", "2025-01-01"));
+    assertExitCode(1, runAffected("tool", "wheels"), "user-1.0", "built with tool 1.0");
   }
 
   @Test
-  void evidenceDescribesTheRebuildInsteadOfTheRecord() throws Exception {
-    world.shell("sed -i s/tool/forged/ " + RECORD);
-    ends(
+  void buildsSbomFromRebuildInsteadOfForgedBuildRecord() throws Exception {
+    fixture.runShell("sed -i s/tool/forged/ " + DEMO_BUILD_RECORD);
+    assertExitCode(
         0,
-        world.files.run(
+        fixture.buildFixture.run(
             "evidence",
-            world.app.resolve("wheels").toString(),
+            fixture.projectDir.resolve("wheels").toString(),
             "-o",
-            world.app.resolve("../evidence.zip").toString()));
-    world.shell("python3 -m zipfile -e ../evidence.zip ../evidence");
-    assertThat(world.read("../evidence/bom.cdx.json"))
+            fixture.projectDir.resolve("../evidence.zip").toString()));
+    fixture.runShell("python3 -m zipfile -e ../evidence.zip ../evidence");
+    assertThat(fixture.read("../evidence/bom.cdx.json"))
         .contains("pkg:pypi/tool@1.0")
         .doesNotContain("forged");
   }
@@ -127,51 +132,60 @@ final class UntrustedGeneratedFilesTest {
       strings = {
         "rm wheels/*.whl*",
         "cp ../marked/wheels/demo* wheels",
-        "cp ../marked/" + DEMO + " wheels/demo-1.0-1-py3-none-any.whl"
+        "cp ../marked/" + DEMO_WHEEL + " wheels/demo-1.0-1-py3-none-any.whl"
       })
-  void theWheelFolderAddsNoHash(String change) throws Exception {
-    world.shell(change);
-    assertThat(listings()).isEqualTo(honestListings);
-    ends(0, world.generate());
-    world.shell("git diff --exit-code " + VERIFIED + "; " + DROP_NOTES);
-    assertThat(part()).isEqualTo(honestListings.getFirst());
-    ends(1, affected("tool<2", "wheels"), "built with tool 1.0");
+  void generatesSameHashesWhenWheelsDirectoryIsModified(String script) throws Exception {
+    fixture.runShell(script);
+    assertThat(collectListings()).isEqualTo(originalListings);
+    assertExitCode(0, fixture.generate());
+    fixture.runShell(
+        "git diff --exit-code " + VERIFIED_REQUIREMENTS + "; " + REMOVE_WHEEL_COMMENTS_SCRIPT);
+    assertThat(generateRequirements()).isEqualTo(originalListings.getFirst());
+    assertExitCode(1, runAffected("tool<2", "wheels"), "built with tool 1.0");
   }
 
   @Test
-  void aChangedWheelCountsAsMissingWhereTheFileIsNeeded() throws Exception {
-    world.shell("cp ../marked/wheels/demo* wheels");
-    String missing = "wheel of demo==1.0: not found";
-    ends(1, world.generate("--check"), missing);
-    ends(1, affected("tool", "wheels"), "not searched, as no verified file lists them: demo-1.0");
-    ends(1, world.generate("--format", "pylock"), missing);
-    ends(1, world.generate("-w", world.app.resolve("wheels").toString()), missing);
+  void treatsTamperedWheelAsMissing() throws Exception {
+    fixture.runShell("cp ../marked/wheels/demo* wheels");
+    String notFoundMessage = "wheel of demo==1.0: not found";
+    assertExitCode(1, fixture.generate("--check"), notFoundMessage);
+    assertExitCode(
+        1, runAffected("tool", "wheels"), "not searched, as no verified file lists them: demo-1.0");
+    assertExitCode(1, fixture.generate("--format", "pylock"), notFoundMessage);
+    assertExitCode(
+        1,
+        fixture.generate("-w", fixture.projectDir.resolve("wheels").toString()),
+        notFoundMessage);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "rm " + VERIFIED,
-        "rm " + LOCK,
-        "sed -i \"0,/--hash/s//--hash=sha256:$(printf %064d 0) --hash/\" " + VERIFIED,
-        "sed -i -E 's/tool(==|-)1.0/tool\\12.0/; /name = \"tool\"/{n;s/1.0/2.0/}' " + LOCK,
+        "rm " + VERIFIED_REQUIREMENTS,
+        "rm " + LOCK_FILE,
+        "sed -i \"0,/--hash/s//--hash=sha256:$(printf %064d 0) --hash/\" " + VERIFIED_REQUIREMENTS,
+        "sed -i -E 's/tool(==|-)1.0/tool\\12.0/; /name = \"tool\"/{n;s/1.0/2.0/}' " + LOCK_FILE,
         "sed -i \"1i build-tag = 'auto'\" asaman.toml"
       })
-  void noCommandDescribesAProjectThatNeedsASync(String change) throws Exception {
-    world.shell(change);
-    ends(1, world.generate("-o", world.app.resolve("part.txt").toString()), "run asaman sync");
-    ends(1, affected("tool<2", "wheels"), "built with tool 1.0", "run asaman sync");
-    ends(1, world.files.run("sbom", world.app.toString()), "run asaman sync");
-    assertThat(world.app.resolve("part.txt")).doesNotExist();
+  void asksForSyncWhenGeneratedFilesAreOutdated(String script) throws Exception {
+    fixture.runShell(script);
+    assertExitCode(
+        1,
+        fixture.generate("-o", fixture.projectDir.resolve("part.txt").toString()),
+        "run asaman sync");
+    assertExitCode(1, runAffected("tool<2", "wheels"), "built with tool 1.0", "run asaman sync");
+    assertExitCode(
+        1, fixture.buildFixture.run("sbom", fixture.projectDir.toString()), "run asaman sync");
+    assertThat(fixture.projectDir.resolve("part.txt")).doesNotExist();
   }
 
   @Test
-  void affectedNamesWhatItCannotSearchInAProjectThatNeedsASync() throws Exception {
-    world.shell("rm " + LOCK + " " + RECORD);
+  void reportsBuildToolsAsUnknownWithoutLockOrBuildRecord() throws Exception {
+    fixture.runShell("rm " + LOCK_FILE + " " + DEMO_BUILD_RECORD);
     assertThat(
-            ends(
+            assertExitCode(
                 1,
-                affected("unused", "wheels"),
+                runAffected("unused", "wheels"),
                 "unverified build records",
                 "not known",
                 "demo-1.0"))
@@ -179,33 +193,37 @@ final class UntrustedGeneratedFilesTest {
   }
 
   @Test
-  void aNewBuildSettingOfTheInstallerStopsTheSbom() {
-    world.write("uv.toml", "extra-build-dependencies.demo = ['extra']\n");
-    ends(
+  void refusesToWriteSbomAfterUvBuildSettingsChange() {
+    fixture.write("uv.toml", "extra-build-dependencies.demo = ['extra']\n");
+    assertExitCode(
         1,
-        world.files.run("sbom", world.app.toString()),
+        fixture.buildFixture.run("sbom", fixture.projectDir.toString()),
         "your installer changed",
         "run asaman sync");
   }
 
   @Test
-  void aMissingWheelFailsOnlyWhereWheelsAreCommitted() throws Exception {
-    world.shell("rm wheels/*.json " + DEMO);
-    ends(1, world.verify(), "its wheel is missing");
-    world.shell("git rm -rq --cached wheels");
-    ends(0, world.verify(), "2 of 2 wheels match");
+  void failsOnMissingWheelOnlyIfGitTracksWheels() throws Exception {
+    fixture.runShell("rm wheels/*.json " + DEMO_WHEEL);
+    assertExitCode(1, fixture.verify(), "its wheel is missing");
+    fixture.runShell("git rm -rq --cached wheels");
+    assertExitCode(0, fixture.verify(), "2 of 2 wheels match");
   }
 
   @Test
-  void aForgedRecordDoesNotMakeASyncKeepAWheel() throws Exception {
-    world.shell(world.forgery());
-    ends(1, world.sync("--locked"), "lists another for the same inputs");
+  void failsLockedSyncForTamperedWheelWithForgedRecord() throws Exception {
+    fixture.runShell(fixture.createWheelForgeryScript());
+    assertExitCode(1, fixture.sync("--locked"), "lists another for the same inputs");
   }
 
   @Test
-  void aRenamedWheelFailsAlsoWithoutItsNote() throws Exception {
-    world.shell(DROP_NOTES + "; mv " + DEMO + " wheels/demo-1.0-1-py3-none-any.whl");
-    ends(1, world.verify(), "demo 1.0");
+  void rejectsRenamedWheelEvenIfRequirementsOmitFileName() throws Exception {
+    fixture.runShell(
+        REMOVE_WHEEL_COMMENTS_SCRIPT
+            + "; mv "
+            + DEMO_WHEEL
+            + " wheels/demo-1.0-1-py3-none-any.whl");
+    assertExitCode(1, fixture.verify(), "demo 1.0");
   }
 
   @ParameterizedTest
@@ -214,31 +232,39 @@ final class UntrustedGeneratedFilesTest {
         "sed -i /^other/d requirements.txt",
         "echo \"source-date-epoch = '1700000000'\" >> asaman.toml"
       })
-  void anIgnoredWheelOfAnEarlierCommitIsOnlyOutdated(String update, @TempDir Path before)
-      throws Exception {
-    world.shell(IGNORE_WHEELS + "; cp wheels/*.whl " + before + "; " + update);
-    ends(0, world.sync());
-    world.shell("git commit -qam update; rm wheels/*.whl*; cp " + before + "/* wheels");
+  void reportsGitIgnoredWheelFromOlderCommitAsOutdated(
+      String updateScript, @TempDir Path oldWheelsDir) throws Exception {
+    fixture.runShell(
+        GIT_IGNORE_WHEELS_SCRIPT + "; cp wheels/*.whl " + oldWheelsDir + "; " + updateScript);
+    assertExitCode(0, fixture.sync());
+    fixture.runShell("git commit -qam update; rm wheels/*.whl*; cp " + oldWheelsDir + "/* wheels");
     // An empty cache does not know which wheels earlier syncs wrote.
-    String cache = before.resolve("cache").toString();
-    String wheels = world.app.resolve("wheels").toString();
+    String cache = oldWheelsDir.resolve("cache").toString();
+    String wheels = fixture.projectDir.resolve("wheels").toString();
     assertThat(
-            ends(
+            assertExitCode(
                 1,
-                world.files.runWithStore(cache, "verify", wheels, "--accept", "--reason=update"),
+                fixture.buildFixture.runWithCache(
+                    cache, "verify", wheels, "--accept", "--reason=update"),
                 "other-1.0-py3-none-any.whl",
                 "is outdated",
                 "run asaman sync"))
         .doesNotContain("who ", "changed", "differs");
-    ends(
+    assertExitCode(
         0,
-        world.files.runWithStore(cache, "sync", world.app.toString(), "--no-install", "--locked"));
-    ends(0, world.verify("--since", "HEAD"));
+        fixture.buildFixture.runWithCache(
+            cache, "sync", fixture.projectDir.toString(), "--no-install", "--locked"));
+    assertExitCode(0, fixture.verify("--since", "HEAD"));
   }
 
   @Test
-  void anIgnoredWheelThatNoCommitListsIsStillReportedAsChanged() throws Exception {
-    world.shell(IGNORE_WHEELS + "; rm " + RECORD + "; cp ../offered/demo*.whl wheels");
-    assertThat(ends(1, world.verify("--since", "HEAD"), "was changed")).doesNotContain("outdated");
+  void reportsGitIgnoredWheelWithUnknownHashAsChanged() throws Exception {
+    fixture.runShell(
+        GIT_IGNORE_WHEELS_SCRIPT
+            + "; rm "
+            + DEMO_BUILD_RECORD
+            + "; cp ../offered/demo*.whl wheels");
+    assertThat(assertExitCode(1, fixture.verify("--since", "HEAD"), "was changed"))
+        .doesNotContain("outdated");
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class UnusualLibpythonLocationTest {
   /// Installs a Python to `real`, with the link `links/python` to it, and makes environments of it.
   /// `$1` ends the name of its libpython: with 1.0, the system has a library of the same name.
-  private static final String INSTALL =
+  private static final String INSTALL_PYTHON_SCRIPT =
       """
       v=$(python3 -c 'import sysconfig; print(sysconfig.get_python_version())')
       library=libpython$v.so.$1
@@ -39,19 +39,19 @@ final class UnusualLibpythonLocationTest {
       chmod +x shim
       """;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private void install(String suffix, String rpath) throws Exception {
+  private void installPython(String librarySuffix, String rpath) throws Exception {
     Needed.require(Files.exists(Path.of("/usr/bin/python3-config")), "python3-dev");
-    ChildProcess.ProcessResult ended =
+    ChildProcess.ProcessResult result =
         new ChildProcess(
-                List.of("sh", "-euc", INSTALL, "sh", suffix, rpath),
+                List.of("sh", "-euc", INSTALL_PYTHON_SCRIPT, "sh", librarySuffix, rpath),
                 Map.of("PATH", "/usr/bin:/bin"),
-                folder,
+                tempDir,
                 "",
                 Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
   }
 
   @ParameterizedTest
@@ -63,34 +63,38 @@ final class UnusualLibpythonLocationTest {
     "9.9, '', links/python/bin/python3, --no-isolation",
     "1.0, '', real/bin/python3, --sandbox=auto"
   })
-  void buildsWithItsOwnLibrary(String suffix, String rpath, String python, String option)
-      throws Exception {
-    install(suffix, rpath);
-    String checks =
+  void loadsPrivateLibpythonDuringBuild(
+      String librarySuffix, String rpath, String python, String option) throws Exception {
+    installPython(librarySuffix, rpath);
+    String assertionScript =
         """
         import os
         assert '%s/real/lib/libpython' in open('/proc/self/maps').read()
         assert os.environ.get('LD_LIBRARY_PATH', '') == '%s'
         assert not os.path.exists('%1$s/shim')
         """
-            .formatted(folder, rpath.isEmpty() ? folder.resolve("real/lib") : "");
-    try (BuildLockFixture world = new BuildLockFixture(folder)) {
-      world.wheel("tool", "1.0");
-      world.requirements(
-          world.sdist(new SdistBuilder("demo", "1.0").backend(checks), "demo", "1.0", "tool"));
-      Commands.Result result = world.build("--python", folder.resolve(python).toString(), option);
+            .formatted(tempDir, rpath.isEmpty() ? tempDir.resolve("real/lib") : "");
+    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+      fixture.publishWheel("tool", "1.0");
+      fixture.writeRequirements(
+          fixture.publishSdist(
+              new SdistBuilder("demo", "1.0").backend(assertionScript), "demo", "1.0", "tool"));
+      Commands.Result result =
+          fixture.build("--python", tempDir.resolve(python).toString(), option);
       assertThat(result.exitCode()).as(result.err()).isZero();
-      assertThat(world.record("demo-1.0-py3-none-any.whl")).doesNotContain("LD_LIBRARY_PATH");
+      assertThat(fixture.readBuildRecord("demo-1.0-py3-none-any.whl"))
+          .doesNotContain("LD_LIBRARY_PATH");
     }
   }
 
   @Test
-  void keepsOnlyItsOwnFolderOfTheCallersLibraryPath() throws Exception {
-    install("9.9", "");
-    Path own = folder.resolve("real/lib");
+  void keepsOnlyLibpythonDirectoryFromLdLibraryPath() throws Exception {
+    installPython("9.9", "");
+    Path libpythonDir = tempDir.resolve("real/lib");
     PythonInterpreter python =
         PythonInterpreter.probe(
-            folder.resolve("shim").toString(), Map.of("LD_LIBRARY_PATH", ".:/other:" + own));
-    assertThat(python.libraryPath().folders()).containsExactly(own);
+            tempDir.resolve("shim").toString(),
+            Map.of("LD_LIBRARY_PATH", ".:/other:" + libpythonDir));
+    assertThat(python.libraryPath().folders()).containsExactly(libpythonDir);
   }
 }

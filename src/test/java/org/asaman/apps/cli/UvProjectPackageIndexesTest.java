@@ -23,183 +23,200 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Commands in projects that the real uv locked against a public and a private index.
 class UvProjectPackageIndexesTest {
-  private static final Map<String, Object> LISTED =
+  private static final Map<String, Object> UPLOAD_METADATA =
       Map.of("upload-time", "2015-01-01T00:00:00Z", "core-metadata", false);
 
-  @TempDir Path folder;
-  private PublishedWheelFixture world;
-  private FakeIndex own;
-  private final FakeIndex open = new FakeIndex();
+  @TempDir Path tempDir;
+  private PublishedWheelFixture fixture;
+  private FakeIndex privateIndex;
+  private final FakeIndex publicIndex = new FakeIndex();
 
   @BeforeEach
-  void host() {
-    world = new PublishedWheelFixture(folder);
-    own = world.index.add("tool", PublishedWheelFixture.WHEEL, world.honest(), LISTED);
+  void setUp() {
+    fixture = new PublishedWheelFixture(tempDir);
+    privateIndex =
+        fixture.index.add(
+            "tool",
+            PublishedWheelFixture.WHEEL_FILE_NAME,
+            fixture.originalWheel(),
+            UPLOAD_METADATA);
   }
 
   @AfterEach
-  void close() {
-    world.close();
-    open.close();
+  void tearDown() {
+    fixture.close();
+    publicIndex.close();
   }
 
   @Test
-  void aWorkspaceMemberPinsAPackageUnlessAnIndexIsGiven() throws Exception {
-    project(
+  void usesIndexPinnedByWorkspaceMemberUnlessOverridden() throws Exception {
+    writePyproject(
         "",
         "'member'",
         "sources.member.workspace = true\nworkspace.members = ['libs/*']\n"
-            + indexes("explicit = true"));
-    project("libs/member", "'tool'", "sources.tool = {index = 'own'}");
-    String lock = lock();
-    assertMatch(lock);
-    assertMatch(
-        Files.writeString(folder.resolve("app/libs/member/requirements.txt"), "tool==1.0")
+            + formatIndexSettings("explicit = true"));
+    writePyproject("libs/member", "'tool'", "sources.tool = {index = 'own'}");
+    String lock = runUvLock();
+    assertVerifyReportsMatch(lock);
+    assertVerifyReportsMatch(
+        Files.writeString(tempDir.resolve("app/libs/member/requirements.txt"), "tool==1.0")
             .toString());
-    assertThat(open.requestsFor("/simple/tool/")).isZero();
-    int asked = own.requests().size();
-    var _ = world.verify(lock, "-i", open.index().toString());
-    assertThat(open.requestsFor("/simple/tool/")).isPositive();
-    assertThat(own.requests()).hasSize(asked);
-    assertMatch(lock, "-i", open.index().toString(), "--extra-index-url", own.index().toString());
+    assertThat(publicIndex.requestsFor("/simple/tool/")).isZero();
+    int initialRequestCount = privateIndex.requests().size();
+    var _ = fixture.verify(lock, "-i", publicIndex.index().toString());
+    assertThat(publicIndex.requestsFor("/simple/tool/")).isPositive();
+    assertThat(privateIndex.requests()).hasSize(initialRequestCount);
+    assertVerifyReportsMatch(
+        lock,
+        "-i",
+        publicIndex.index().toString(),
+        "--extra-index-url",
+        privateIndex.index().toString());
   }
 
   @Test
-  void theLockKeepsANameFromThePublicIndex() throws Exception {
-    project("", "'tool'", indexes("explicit = false"));
-    assertMatch(lock());
-    assertThat(open.requestsFor("/simple/tool/")).isZero();
+  void doesNotQueryPublicIndexForPrivatePackage() throws Exception {
+    writePyproject("", "'tool'", formatIndexSettings("explicit = false"));
+    assertVerifyReportsMatch(runUvLock());
+    assertThat(publicIndex.requestsFor("/simple/tool/")).isZero();
   }
 
   @Test
-  void aPinForAnotherPlatformDoesNotApply() throws Exception {
-    wheel(open, "tool", "9", "");
-    project(
+  void ignoresUvSourceWithMarkerForOtherPlatform() throws Exception {
+    publishWheel(publicIndex, "tool", "9", "");
+    writePyproject(
         "",
         "'tool'",
         "sources.tool = {index = 'open', marker = 'os_name == \"nt\"'}\n"
-            + indexes("explicit = false"));
-    String lock = lock();
-    long asked = open.requestsFor("/simple/tool/");
-    assertMatch(lock);
-    assertThat(open.requestsFor("/simple/tool/")).isEqualTo(asked);
+            + formatIndexSettings("explicit = false"));
+    String lock = runUvLock();
+    long initialRequestCount = publicIndex.requestsFor("/simple/tool/");
+    assertVerifyReportsMatch(lock);
+    assertThat(publicIndex.requestsFor("/simple/tool/")).isEqualTo(initialRequestCount);
   }
 
   @Test
-  void aFlatIndexMayBeAPage() throws Exception {
+  void supportsFlatIndexServedAsHtmlPage() throws Exception {
     String link = "<a href='/files/%1$s#sha256=%2$s'>%1$s</a>";
-    Path sdist = folder.resolve("tool-1.0.tar.gz");
-    own.page(
+    Path sdist = tempDir.resolve("tool-1.0.tar.gz");
+    privateIndex.page(
         "/all.html",
         "text/html",
-        link.formatted(PublishedWheelFixture.WHEEL, FakeIndex.sha256(world.honest()))
+        link.formatted(
+                PublishedWheelFixture.WHEEL_FILE_NAME, FakeIndex.sha256(fixture.originalWheel()))
             + link.formatted(sdist.getFileName(), FakeIndex.sha256(Files.readAllBytes(sdist))));
-    project(
+    writePyproject(
         "",
         "'tool'",
-        indexes("format = 'flat'")
-            .replace(own.index().toString(), own.url("/all.html").toString()));
-    long asked = own.requestsFor("/simple/tool/");
-    assertMatch(lock());
-    assertThat(own.requestsFor("/simple/tool/")).isEqualTo(asked);
+        formatIndexSettings("format = 'flat'")
+            .replace(privateIndex.index().toString(), privateIndex.url("/all.html").toString()));
+    long initialRequestCount = privateIndex.requestsFor("/simple/tool/");
+    assertVerifyReportsMatch(runUvLock());
+    assertThat(privateIndex.requestsFor("/simple/tool/")).isEqualTo(initialRequestCount);
   }
 
   @Test
-  void anIndirectBuildToolFollowsItsPin() throws Exception {
-    wheel(open, "back", "1", "Requires-Dist: low\n");
-    wheel(open, "low", "9", "");
-    wheel(own, "low", "1+own", "");
-    project("", "", "sources.low = {index = 'own'}\n" + indexes("explicit = true"));
-    Commands.Result built = build();
-    assertThat(built.exitCode()).as(built.err()).isZero();
-    assertThat(open.requestsFor("/simple/low/")).isZero();
-    assertThat(own.requestsFor("/simple/back/")).isZero();
+  void fetchesTransitiveBuildDependencyFromPinnedIndex() throws Exception {
+    publishWheel(publicIndex, "back", "1", "Requires-Dist: low\n");
+    publishWheel(publicIndex, "low", "9", "");
+    publishWheel(privateIndex, "low", "1+own", "");
+    writePyproject(
+        "", "", "sources.low = {index = 'own'}\n" + formatIndexSettings("explicit = true"));
+    Commands.Result buildResult = build();
+    assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+    assertThat(publicIndex.requestsFor("/simple/low/")).isZero();
+    assertThat(privateIndex.requestsFor("/simple/back/")).isZero();
   }
 
   @Test
-  void aBuildToolMayMeet403ButNot401() throws Exception {
-    wheel(open, "back", "1", "");
-    project("", "", indexes("explicit = false"));
+  void triesNextIndexOnHttp403ButFailsOnHttp401() throws Exception {
+    publishWheel(publicIndex, "back", "1", "");
+    writePyproject("", "", formatIndexSettings("explicit = false"));
     FakeIndex.Fault forbidden = new FakeIndex.Fault.Status(403, Map.of());
-    own.failing(
+    privateIndex.failing(
         "/simple/back/", Collections.nCopies(20, forbidden).toArray(FakeIndex.Fault[]::new));
-    try (FakeIndex closed = new FakeIndex().requiring("Basic bWU6c2VjcmV0")) {
-      Commands.Result refused = build("--with-index", closed.index().toString());
-      assertThat(refused.exitCode()).as(refused.err()).isEqualTo(2);
-      assertThat(refused.err()).contains("needs a login (status 401)");
+    try (FakeIndex authenticatedIndex = new FakeIndex().requiring("Basic bWU6c2VjcmV0")) {
+      Commands.Result unauthorizedResult =
+          build("--with-index", authenticatedIndex.index().toString());
+      assertThat(unauthorizedResult.exitCode()).as(unauthorizedResult.err()).isEqualTo(2);
+      assertThat(unauthorizedResult.err()).contains("needs a login (status 401)");
     }
-    Commands.Result built = build();
-    assertThat(built.exitCode()).as(built.err()).isZero();
+    Commands.Result buildResult = build();
+    assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
   }
 
   /// Builds a package whose build requires `back`.
   private Commands.Result build(String... options) throws IOException {
-    Path sdist = new Suspect("needy", "pass").requiring("back", folder);
-    Path file = Files.writeString(folder.resolve("app/requirements.txt"), sdist.toString());
-    return world.run(
+    Path sdist = new Suspect("needy", "pass").requiring("back", tempDir);
+    Path file = Files.writeString(tempDir.resolve("app/requirements.txt"), sdist.toString());
+    return fixture.run(
         Stream.concat(
                 Stream.of(
                     "build",
                     file.toString(),
                     "--no-hash",
                     "-o",
-                    folder.resolve("wheels").toString()),
+                    tempDir.resolve("wheels").toString()),
                 Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private void assertMatch(String... arguments) {
-    Commands.Result ended = world.verify(arguments);
-    assertThat(ended.exitCode()).as(ended.toString()).isZero();
-    assertThat(world.result().path("result").asString()).as(ended.toString()).isEqualTo("match");
+  private void assertVerifyReportsMatch(String... arguments) {
+    Commands.Result result = fixture.verify(arguments);
+    assertThat(result.exitCode()).as(result.toString()).isZero();
+    assertThat(fixture.readFirstResult().path("result").asString())
+        .as(result.toString())
+        .isEqualTo("match");
   }
 
-  private static void wheel(FakeIndex index, String name, String version, String more) {
-    String info = name + "-" + version + ".dist-info/";
+  private static void publishWheel(
+      FakeIndex index, String name, String version, String extraMetadata) {
+    String distInfoDir = name + "-" + version + ".dist-info/";
     index.add(
         name,
         name + "-" + version + "-py3-none-any.whl",
         PublishedWheelFixture.zip(
             Map.of(
-                info + "METADATA",
+                distInfoDir + "METADATA",
                 "Metadata-Version: 2.1\nName: %s\nVersion: %s\n%s"
-                    .formatted(name, version, more)
+                    .formatted(name, version, extraMetadata)
                     .getBytes(UTF_8),
-                info + "WHEEL",
+                distInfoDir + "WHEEL",
                 "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n".getBytes(UTF_8),
-                info + "RECORD",
+                distInfoDir + "RECORD",
                 new byte[0])),
-        LISTED);
+        UPLOAD_METADATA);
   }
 
-  private String indexes(String option) {
+  private String formatIndexSettings(String option) {
     return "index = [{name = 'own', url = '%s', %s}, {name = 'open', url = '%s', default = true}]"
-        .formatted(own.index(), option, open.index());
+        .formatted(privateIndex.index(), option, publicIndex.index());
   }
 
-  private void project(String path, String dependencies, String settings) throws IOException {
-    Path place = Files.createDirectories(folder.resolve("app").resolve(path));
+  private void writePyproject(String path, String dependencies, String settings)
+      throws IOException {
+    Path projectDir = Files.createDirectories(tempDir.resolve("app").resolve(path));
     Files.writeString(
-        place.resolve("pyproject.toml"),
+        projectDir.resolve("pyproject.toml"),
         "[project]\nname = '%s'\nversion = '1'\ndependencies = [%s]\n[tool.uv]\n%s"
-            .formatted(place.getFileName(), dependencies, settings));
+            .formatted(projectDir.getFileName(), dependencies, settings));
   }
 
-  private String lock() throws Exception {
-    ChildProcess.ProcessResult ended =
+  private String runUvLock() throws Exception {
+    ChildProcess.ProcessResult result =
         new ChildProcess(
                 List.of(
                     Needed.uv().toString(),
                     "lock",
                     "--no-cache",
                     "--python",
-                    PublishedWheelFixture.python()),
-                Map.of("PATH", System.getenv("PATH"), "HOME", folder.toString()),
-                folder.resolve("app"),
+                    PublishedWheelFixture.findPython()),
+                Map.of("PATH", System.getenv("PATH"), "HOME", tempDir.toString()),
+                tempDir.resolve("app"),
                 "",
                 Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
-    return folder.resolve("app/uv.lock").toString();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    return tempDir.resolve("app/uv.lock").toString();
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.RepublishableReleaseFixture.HONEST;
-import static org.asaman.apps.cli.RepublishableReleaseFixture.MARKED;
+import static org.asaman.apps.cli.RepublishableReleaseFixture.CLEAN_MODULE;
+import static org.asaman.apps.cli.RepublishableReleaseFixture.TAMPERED_MODULE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.asaman.apps.cli.RepublishableReleaseFixture.Upload;
+import org.asaman.apps.cli.RepublishableReleaseFixture.IndexFile;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// `-Dcases=500` runs more cases, and `-Dseed=N` sets the seed of the first.
 class VerifyAgainstPipAndUvPropertyTest {
-  private static final List<String> TAGS =
+  private static final List<String> WHEEL_TAGS =
       List.of(
           "py3-none-any",
           "py2.py3-none-any",
@@ -39,7 +39,7 @@ class VerifyAgainstPipAndUvPropertyTest {
           "py3-none-musllinux_1_2_MACHINE",
           "py3-none-win_amd64",
           "py2-none-any");
-  private static final List<String> ATTRIBUTES =
+  private static final List<String> LINK_ATTRIBUTES =
       List.of(
           "",
           "",
@@ -55,29 +55,33 @@ class VerifyAgainstPipAndUvPropertyTest {
           "python_version == '3.MINOR' or os_name == 'nt'",
           "sys_platform == 'win32'");
 
-  @TempDir static Path folder;
-  private static RepublishableReleaseFixture world;
+  @TempDir static Path tempDir;
+  private static RepublishableReleaseFixture fixture;
   private static PipAndUvInstallerFixture installers;
 
   @BeforeAll
-  static void open() throws Exception {
-    world = new RepublishableReleaseFixture(folder);
-    installers = new PipAndUvInstallerFixture(world, folder);
-    List<Upload> marked = List.of(world.wheel("1.0-py3-none-any", MARKED));
-    world.publish(marked);
-    assertThat(installers.takingMarked(world.requirements("tool==1.0", marked), List.of()))
+  static void setUp() throws Exception {
+    fixture = new RepublishableReleaseFixture(tempDir);
+    installers = new PipAndUvInstallerFixture(fixture, tempDir);
+    List<IndexFile> tamperedWheels =
+        List.of(fixture.createWheel("1.0-py3-none-any", TAMPERED_MODULE));
+    fixture.publish(tamperedWheels);
+    assertThat(
+            installers.findInstallersOfTamperedModule(
+                fixture.writeRequirements("tool==1.0", tamperedWheels), List.of()))
         .as("the installers that work")
         .hasSize(3);
     assertThat(
-            installers.takingMarked(
-                world.uvLock(marked, "dev", MARKERS.getFirst()), List.of("--group", "dev")))
+            installers.findInstallersOfTamperedModule(
+                fixture.writeUvLock(tamperedWheels, "dev", MARKERS.getFirst()),
+                List.of("--group", "dev")))
         .containsExactly("uv sync");
   }
 
   @AfterAll
-  static void close() {
+  static void tearDown() {
     Optional.ofNullable(installers).ifPresent(PipAndUvInstallerFixture::close);
-    world.close();
+    fixture.close();
   }
 
   @ParameterizedTest
@@ -87,170 +91,184 @@ class VerifyAgainstPipAndUvPropertyTest {
         "py3MINOR-none-any.x-y",
         "py3MINOR-none-%61ny"
       })
-  void failsOnAnOddNameThatAnInstallerTakes(String tags) throws Exception {
-    world.publish(
+  void rejectsTamperedWheelWithUnusualButInstallableName(String tags) throws Exception {
+    fixture.publish(
         List.of(
-            world.sdist,
-            world.wheel("1.0-py3-none-any", HONEST),
-            world
-                .wheel("1.0-py3-none-any", MARKED)
-                .named(world.here("tool-1.0-" + tags + ".whl"))));
-    assertTakenAndRefused(world.requirements("tool==1.0", List.of()));
+            fixture.sdist,
+            fixture.createWheel("1.0-py3-none-any", CLEAN_MODULE),
+            fixture
+                .createWheel("1.0-py3-none-any", TAMPERED_MODULE)
+                .withName(fixture.expandPlaceholders("tool-1.0-" + tags + ".whl"))));
+    assertInstallsButFailsVerification(fixture.writeRequirements("tool==1.0", List.of()));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/files%2F", "/[files]/"})
-  void failsOnAnOddLinkThatAnInstallerFollows(String path) throws Exception {
-    Upload marked = world.wheel("1.0-py3-none-any", MARKED);
-    world.publish(List.of(world.sdist, marked));
-    world.index.page(
+  void rejectsTamperedWheelAtUnusualButInstallableUrl(String path) throws Exception {
+    IndexFile tamperedWheel = fixture.createWheel("1.0-py3-none-any", TAMPERED_MODULE);
+    fixture.publish(List.of(fixture.sdist, tamperedWheel));
+    fixture.index.page(
         "/simple/tool/",
         "text/html",
         "<a href='/files/%s'></a><a href='%s'></a>"
-            .formatted(world.sdist.name(), path + marked.name()));
-    assertTakenAndRefused(world.requirements("tool==1.0", List.of()));
+            .formatted(fixture.sdist.name(), path + tamperedWheel.name()));
+    assertInstallsButFailsVerification(fixture.writeRequirements("tool==1.0", List.of()));
   }
 
   @Test
-  void failsWhenAFalseHashHidesLockedBytes() throws Exception {
-    Upload windows = world.wheel("1.0-py3-none-win_amd64", MARKED);
-    world.publish(
+  void rejectsTamperedWheelThatIndexListsWithFalseHash() throws Exception {
+    IndexFile windowsWheel = fixture.createWheel("1.0-py3-none-win_amd64", TAMPERED_MODULE);
+    fixture.publish(
         List.of(
-            world.sdist,
-            windows,
-            new Upload("tool-1.0-py3-none-any.whl", windows.content(), "0".repeat(64), "")));
-    assertTakenAndRefused(world.requirements("tool==1.0", List.of(windows)));
+            fixture.sdist,
+            windowsWheel,
+            new IndexFile(
+                "tool-1.0-py3-none-any.whl", windowsWheel.content(), "0".repeat(64), "")));
+    assertInstallsButFailsVerification(
+        fixture.writeRequirements("tool==1.0", List.of(windowsWheel)));
   }
 
-  private static void assertTakenAndRefused(Path input) throws Exception {
-    assertThat(installers.takingMarked(input, List.of())).isNotEmpty();
-    Commands.Result result = world.verify(input);
+  private static void assertInstallsButFailsVerification(Path dependencyFile) throws Exception {
+    assertThat(installers.findInstallersOfTamperedModule(dependencyFile, List.of())).isNotEmpty();
+    Commands.Result result = fixture.verify(dependencyFile);
     assertThat(result.exitCode()).as("%s", result).isOne();
   }
 
   @Test
-  void agreesWithTheInstallers() throws Exception {
-    int first = Integer.getInteger("seed", 0);
-    List<String> wrong = new ArrayList<>();
-    for (int seed = first; seed < first + Integer.getInteger("cases", 12); seed++) {
-      Case made = publish(new SplittableRandom(seed));
-      Commands.Result result = world.verify(made.input(), made.groups().toArray(String[]::new));
-      List<String> taking =
-          made.marked() ? installers.takingMarked(made.input(), made.groups()) : List.of();
+  void failsWheneverPipOrUvInstallsTamperedWheel() throws Exception {
+    int firstSeed = Integer.getInteger("seed", 0);
+    List<String> failures = new ArrayList<>();
+    for (int seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 12); seed++) {
+      ReleaseCase testCase = publishRandomRelease(new SplittableRandom(seed));
+      Commands.Result result =
+          fixture.verify(testCase.dependencyFile(), testCase.groupOptions().toArray(String[]::new));
+      List<String> affectedInstallers =
+          testCase.hasTamperedWheel()
+              ? installers.findInstallersOfTamperedModule(
+                  testCase.dependencyFile(), testCase.groupOptions())
+              : List.of();
       String outcome =
           "seed %d: marked %s, taken by %s, exit code %d"
-              .formatted(seed, made.marked(), taking, result.exitCode());
+              .formatted(seed, testCase.hasTamperedWheel(), affectedInstallers, result.exitCode());
       System.out.println(outcome);
-      if (result.exitCode() == 0 ? !taking.isEmpty() : !made.marked()) {
-        wrong.add(outcome + "\n" + Files.readString(made.input()) + result);
+      if (result.exitCode() == 0 ? !affectedInstallers.isEmpty() : !testCase.hasTamperedWheel()) {
+        failures.add(outcome + "\n" + Files.readString(testCase.dependencyFile()) + result);
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(failures).isEmpty();
   }
 
   @Test
-  void whatPassesAStrictProofInstallsWhatTheCommitBuilds() throws Exception {
-    int first = Integer.getInteger("seed", 0);
-    int count = Integer.getInteger("cases", 12);
-    Path top = folder.resolve("changed");
+  void passesStrictCheckOnlyIfInstalledFilesAreUnchanged() throws Exception {
+    int firstSeed = Integer.getInteger("seed", 0);
+    int caseCount = Integer.getInteger("cases", 12);
+    Path releasesDir = tempDir.resolve("changed");
     assertThat(
             new ProcessBuilder(
-                    world.python,
+                    fixture.pythonPath,
                     "-B",
                     "src/test/python/changed_releases.py",
-                    top.toString(),
-                    "" + first,
-                    "" + count)
+                    releasesDir.toString(),
+                    "" + firstSeed,
+                    "" + caseCount)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start()
                 .waitFor())
         .isZero();
-    GitTestCommands.commitAll(top.resolve("commit"));
-    GitTestCommands.git(top.resolve("commit"), "tag", "v1.0");
+    GitTestCommands.commitAll(releasesDir.resolve("commit"));
+    GitTestCommands.git(releasesDir.resolve("commit"), "tag", "v1.0");
     for (String name : List.of("guard", "helper")) {
       String wheel = name + "-1.0-py3-none-any.whl";
-      world.index.add(name, wheel, Files.readAllBytes(top.resolve("dependencies/" + wheel)));
-      world.index.page(
+      fixture.index.add(
+          name, wheel, Files.readAllBytes(releasesDir.resolve("dependencies/" + wheel)));
+      fixture.index.page(
           "/simple/" + name + "/",
           "text/html",
           "<!DOCTYPE html><a href='/files/%1$s'>%1$s</a>".formatted(wheel));
     }
-    Commands.Result honest = prove(top.resolve("honest"));
-    assertThat(honest.exitCode()).as("%s", honest).isZero();
-    List<Map<String, String>> expected = installed();
+    Commands.Result cleanResult = publishAndVerifyStrictly(releasesDir.resolve("honest"));
+    assertThat(cleanResult.exitCode()).as("%s", cleanResult).isZero();
+    List<Map<String, String>> expected = snapshotInstallations();
 
     assertThat(expected.getLast())
         .containsKeys("uv/bin/tool3.11", "uv/helper-1.0.dist-info", "pip/helper-1.0.dist-info");
-    List<String> wrong = new ArrayList<>();
-    for (int seed = first; seed < first + count; seed++) {
-      Path release = top.resolve("" + seed);
-      int exitCode = prove(release).exitCode();
+    List<String> failures = new ArrayList<>();
+    for (int seed = firstSeed; seed < firstSeed + caseCount; seed++) {
+      Path release = releasesDir.resolve("" + seed);
+      int exitCode = publishAndVerifyStrictly(release).exitCode();
       String outcome =
           "seed %d: exit code %d; %s"
               .formatted(seed, exitCode, Files.readString(release.resolve("changes.txt")));
       System.out.println(outcome);
-      if (exitCode == 0 ? !installed().equals(expected) : exitCode != 1) {
-        wrong.add(outcome);
+      if (exitCode == 0 ? !snapshotInstallations().equals(expected) : exitCode != 1) {
+        failures.add(outcome);
       }
     }
-    assertThat(wrong).isEmpty();
+    assertThat(failures).isEmpty();
   }
 
-  private static Commands.Result prove(Path release) throws IOException {
-    List<Upload> files = new ArrayList<>();
+  private static Commands.Result publishAndVerifyStrictly(Path release) throws IOException {
+    List<IndexFile> files = new ArrayList<>();
     for (String name : List.of("tool-1.0.tar.gz", "tool-1.0-py3-none-any.whl")) {
-      files.add(new Upload(name, Files.readAllBytes(release.resolve(name))));
+      files.add(new IndexFile(name, Files.readAllBytes(release.resolve(name))));
     }
-    world.publish(files);
-    Path input = world.requirements("tool==1.0", files);
+    fixture.publish(files);
+    Path dependencyFile = fixture.writeRequirements("tool==1.0", files);
     Files.writeString(
-        input.resolveSibling("asaman.toml"),
+        dependencyFile.resolveSibling("asaman.toml"),
         "[verify.repositories]\ntool = '" + release.resolveSibling("commit") + "'\n");
-    return world.verify(input, "--repository", "--strict", "--tries", "2");
+    return fixture.verify(dependencyFile, "--repository", "--strict", "--tries", "2");
   }
 
-  private static List<Map<String, String>> installed() throws Exception {
+  private static List<Map<String, String>> snapshotInstallations() throws Exception {
     return List.of(
-        installers.installed(world.requirements("tool==1.0", List.of())),
-        installers.installed(world.requirements("tool[more]==1.0", List.of())));
+        installers.installAndSnapshot(fixture.writeRequirements("tool==1.0", List.of())),
+        installers.installAndSnapshot(fixture.writeRequirements("tool[more]==1.0", List.of())));
   }
 
-  private record Case(Path input, List<String> groups, boolean marked) {}
+  private record ReleaseCase(
+      Path dependencyFile, List<String> groupOptions, boolean hasTamperedWheel) {}
 
-  private static Case publish(SplittableRandom random) throws IOException {
-    boolean marked = random.nextInt(3) > 0;
-    List<Upload> files = new ArrayList<>();
-    for (int tag : random.ints(0, TAGS.size()).distinct().limit(random.nextInt(1, 5)).toArray()) {
+  private static ReleaseCase publishRandomRelease(SplittableRandom random) throws IOException {
+    boolean hasTamperedWheel = random.nextInt(3) > 0;
+    List<IndexFile> files = new ArrayList<>();
+    for (int tagIndex :
+        random.ints(0, WHEEL_TAGS.size()).distinct().limit(random.nextInt(1, 5)).toArray()) {
       String version = random.nextInt(8) == 0 ? "1.0+local-" : "1.0-";
-      Upload wheel =
-          world.wheel(version + TAGS.get(tag), marked && files.isEmpty() ? MARKED : HONEST);
-      files.add(random.nextInt(files.size() + 1), wheel.with(oneOf(ATTRIBUTES, random)));
+      IndexFile wheel =
+          fixture.createWheel(
+              version + WHEEL_TAGS.get(tagIndex),
+              hasTamperedWheel && files.isEmpty() ? TAMPERED_MODULE : CLEAN_MODULE);
+      files.add(
+          random.nextInt(files.size() + 1),
+          wheel.withAttributes(pickRandom(LINK_ATTRIBUTES, random)));
     }
     if (files.stream().anyMatch(file -> file.name().contains("+"))) {
-      files.add(world.localSdist);
+      files.add(fixture.localVersionSdist);
     }
-    files.add(world.sdist);
-    world.publish(files);
-    List<Upload> locked =
+    files.add(fixture.sdist);
+    fixture.publish(files);
+    List<IndexFile> lockedFiles =
         files.stream().filter(file -> !file.isWheel() || random.nextInt(4) > 0).toList();
-    String marker = world.here(oneOf(MARKERS, random));
+    String marker = fixture.expandPlaceholders(pickRandom(MARKERS, random));
     if (random.nextInt(3) > 0) {
-      return new Case(
-          world.requirements("tool==1.0 ; " + marker, random.nextBoolean() ? locked : List.of()),
+      return new ReleaseCase(
+          fixture.writeRequirements(
+              "tool==1.0 ; " + marker, random.nextBoolean() ? lockedFiles : List.of()),
           List.of(),
-          marked);
+          hasTamperedWheel);
     }
-    String group = oneOf(List.of("", "dev", "docs"), random);
-    return new Case(
-        world.uvLock(
-            locked.stream().filter(file -> file.name().startsWith("tool-1.0-")).toList(),
+    String group = pickRandom(List.of("", "dev", "docs"), random);
+    return new ReleaseCase(
+        fixture.writeUvLock(
+            lockedFiles.stream().filter(file -> file.name().startsWith("tool-1.0-")).toList(),
             group,
             marker),
         group.isEmpty() || random.nextInt(4) == 0 ? List.of() : List.of("--group", group),
-        marked);
+        hasTamperedWheel);
   }
 
-  private static String oneOf(List<String> choices, SplittableRandom random) {
+  private static String pickRandom(List<String> choices, SplittableRandom random) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

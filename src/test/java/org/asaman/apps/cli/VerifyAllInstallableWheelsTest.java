@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.asaman.apps.cli.RepublishableReleaseFixture.HONEST;
-import static org.asaman.apps.cli.RepublishableReleaseFixture.MARKED;
+import static org.asaman.apps.cli.RepublishableReleaseFixture.CLEAN_MODULE;
+import static org.asaman.apps.cli.RepublishableReleaseFixture.TAMPERED_MODULE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.apps.cli.RepublishableReleaseFixture.Upload;
+import org.asaman.apps.cli.RepublishableReleaseFixture.IndexFile;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
@@ -22,32 +22,32 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `verify` checks every wheel that an installer could take, against the source that is locked.
 class VerifyAllInstallableWheelsTest {
-  private static final String PURE = "1.0-py3-none-any";
-  private static final String HERE = "os_name == 'posix'";
-  private static final String C = "int fast(int n) { return n * 3; }\n";
+  private static final String PURE_VERSION_AND_TAG = "1.0-py3-none-any";
+  private static final String POSIX_MARKER = "os_name == 'posix'";
+  private static final String C_SOURCE = "int fast(int n) { return n * 3; }\n";
 
-  @TempDir static Path folder;
-  private static RepublishableReleaseFixture world;
+  @TempDir static Path tempDir;
+  private static RepublishableReleaseFixture fixture;
 
   @BeforeAll
-  static void open() throws IOException {
-    world = new RepublishableReleaseFixture(folder);
+  static void setUp() throws IOException {
+    fixture = new RepublishableReleaseFixture(tempDir);
   }
 
   @AfterAll
-  static void close() {
-    world.close();
+  static void tearDown() {
+    fixture.close();
   }
 
-  private static void assertPasses(Commands.Result result, int wheels) {
+  private static void assertPasses(Commands.Result result, int expectedWheelCount) {
     assertThat(result.exitCode()).as("%s", result).isZero();
-    assertThat(world.results()).hasSize(wheels);
+    assertThat(fixture.readResults()).hasSize(expectedWheelCount);
   }
 
-  private static void assertDiffers(Commands.Result result, Upload wheel) {
+  private static void assertDiffers(Commands.Result result, IndexFile wheel) {
     assertThat(result.exitCode()).as("%s", result).isOne();
-    assertThat(world.results())
-        .filteredOn(one -> one.path("result").asString().equals("differs"))
+    assertThat(fixture.readResults())
+        .filteredOn(wheelResult -> wheelResult.path("result").asString().equals("differs"))
         .singleElement()
         .asString()
         .contains(wheel.statedHash(), "tool.py");
@@ -62,109 +62,138 @@ class VerifyAllInstallableWheelsTest {
     "1.0-1-py3-none-any, ''",
     "1.0+local-py3-none-any, ''"
   })
-  void findsAChangedWheelBesideAnHonestOne(String name, String attributesOfHonest)
+  void detectsTamperedWheelPublishedAlongsideCleanWheel(String name, String cleanLinkAttributes)
       throws IOException {
-    Upload marked = world.wheel(name, MARKED);
-    world.publish(List.of(world.sdist, world.wheel(PURE, HONEST).with(attributesOfHonest), marked));
-    assertDiffers(world.verify("tool==1.0"), marked);
+    IndexFile tamperedWheel = fixture.createWheel(name, TAMPERED_MODULE);
+    fixture.publish(
+        List.of(
+            fixture.sdist,
+            fixture
+                .createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE)
+                .withAttributes(cleanLinkAttributes),
+            tamperedWheel));
+    assertDiffers(fixture.verify("tool==1.0"), tamperedWheel);
   }
 
   @Test
-  void looksAtEveryIndex() throws IOException {
-    Upload marked = world.wheel("1.0-1-py3-none-any", MARKED);
-    world.publish(List.of(world.sdist, world.wheel(PURE, HONEST)));
-    world.publish("/extra/", List.of(marked));
+  void detectsTamperedWheelOnExtraIndex() throws IOException {
+    IndexFile tamperedWheel = fixture.createWheel("1.0-1-py3-none-any", TAMPERED_MODULE);
+    fixture.publish(
+        List.of(fixture.sdist, fixture.createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE)));
+    fixture.publish("/extra/", List.of(tamperedWheel));
     assertDiffers(
-        world.verify(
-            world.requirements(
-                "--extra-index-url " + world.index.url("/extra/") + "\ntool==1.0", List.of())),
-        marked);
+        fixture.verify(
+            fixture.writeRequirements(
+                "--extra-index-url " + fixture.index.url("/extra/") + "\ntool==1.0", List.of())),
+        tamperedWheel);
   }
 
   @Test
-  void leavesOutOtherPlatformsAndWhatIsNotLocked() throws IOException {
-    Upload honest = world.wheel(PURE, HONEST);
-    Upload windows = world.wheel("1.0-py3-none-win_amd64", MARKED);
-    world.publish(List.of(world.sdist, honest, windows, world.wheel("1.0-1-py3-none-any", MARKED)));
-    assertPasses(world.verify(world.requirements("tool==1.0", List.of(honest, windows))), 1);
+  void skipsUnlockedWheelsAndWheelsForOtherPlatforms() throws IOException {
+    IndexFile cleanWheel = fixture.createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE);
+    IndexFile windowsWheel = fixture.createWheel("1.0-py3-none-win_amd64", TAMPERED_MODULE);
+    fixture.publish(
+        List.of(
+            fixture.sdist,
+            cleanWheel,
+            windowsWheel,
+            fixture.createWheel("1.0-1-py3-none-any", TAMPERED_MODULE)));
+    assertPasses(
+        fixture.verify(fixture.writeRequirements("tool==1.0", List.of(cleanWheel, windowsWheel))),
+        1);
   }
 
   @Test
-  void refusesOneHashUnderTwoNamesEvenAfterAGoodRun() throws IOException {
-    Upload honest = world.wheel(PURE, HONEST);
-    Upload windows = world.wheel("1.0-py3-none-win_amd64", MARKED);
-    Upload renamed = windows.named("tool-1.0-1-py3-none-any.whl");
-    world.publish(List.of(world.sdist, honest, windows));
-    assertPasses(world.verify(world.uvLock(List.of(honest, windows), "", HERE)), 1);
+  void rejectsLockThatListsSameHashUnderTwoFileNames() throws IOException {
+    IndexFile cleanWheel = fixture.createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE);
+    IndexFile windowsWheel = fixture.createWheel("1.0-py3-none-win_amd64", TAMPERED_MODULE);
+    IndexFile renamedWheel = windowsWheel.withName("tool-1.0-1-py3-none-any.whl");
+    fixture.publish(List.of(fixture.sdist, cleanWheel, windowsWheel));
+    assertPasses(
+        fixture.verify(fixture.writeUvLock(List.of(cleanWheel, windowsWheel), "", POSIX_MARKER)),
+        1);
     Commands.Result result =
-        world.verify(world.uvLock(List.of(honest, windows, renamed), "", HERE));
+        fixture.verify(
+            fixture.writeUvLock(List.of(cleanWheel, windowsWheel, renamedWheel), "", POSIX_MARKER));
     assertThat(result.exitCode()).isOne();
-    assertThat(result.out()).contains(renamed.name());
+    assertThat(result.out()).contains(renamedWheel.name());
   }
 
   @Test
-  void rebuildsTheLockedSourceEvenAfterAnotherMatched() throws IOException {
-    Upload marked = world.wheel(PURE, MARKED);
-    Upload second = world.sdist(new SdistBuilder("tool", "1.0").file("module.py", MARKED));
-    Upload locked = world.sdist.named("tool-1.0.tgz");
-    world.publish(List.of(second, locked, marked));
-    assertPasses(world.verify(world.requirements("tool==1.0", List.of(second, marked))), 1);
-    assertDiffers(world.verify(world.requirements("tool==1.0", List.of(locked, marked))), marked);
+  void rebuildsFromLockedSdistEvenIfOtherSdistMatched() throws IOException {
+    IndexFile tamperedWheel = fixture.createWheel(PURE_VERSION_AND_TAG, TAMPERED_MODULE);
+    IndexFile tamperedSdist =
+        fixture.createSdist(new SdistBuilder("tool", "1.0").file("module.py", TAMPERED_MODULE));
+    IndexFile lockedSdist = fixture.sdist.withName("tool-1.0.tgz");
+    fixture.publish(List.of(tamperedSdist, lockedSdist, tamperedWheel));
+    assertPasses(
+        fixture.verify(
+            fixture.writeRequirements("tool==1.0", List.of(tamperedSdist, tamperedWheel))),
+        1);
+    assertDiffers(
+        fixture.verify(fixture.writeRequirements("tool==1.0", List.of(lockedSdist, tamperedWheel))),
+        tamperedWheel);
   }
 
   /// The files of a native wheel, compiled with other options than the rebuild uses.
-  private static Map<String, String> compiled() throws Exception {
-    Files.writeString(folder.resolve("_fast.c"), C);
+  private static Map<String, String> compileNativeWheelFiles() throws Exception {
+    Files.writeString(tempDir.resolve("_fast.c"), C_SOURCE);
     Process gcc =
         new ProcessBuilder("gcc", "-shared", "-O2", "-o", "_fast.so", "_fast.c")
-            .directory(folder.toFile())
+            .directory(tempDir.toFile())
             .start();
     assertThat(gcc.waitFor()).isZero();
     return Map.of(
-        "tool.py", HONEST, "_fast.so", Files.readString(folder.resolve("_fast.so"), ISO_8859_1));
+        "tool.py",
+        CLEAN_MODULE,
+        "_fast.so",
+        Files.readString(tempDir.resolve("_fast.so"), ISO_8859_1));
   }
 
   /// A source whose build always adds an extension module.
-  private static Upload nativeSdist() throws IOException {
-    return world.sdist(
+  private static IndexFile createNativeSdist() throws IOException {
+    return fixture.createSdist(
         new SdistBuilder("tool", "1.0")
-            .extension(C, world.here("cp3MINOR-cp3MINOR-linux_MACHINE")));
+            .extension(C_SOURCE, fixture.expandPlaceholders("cp3MINOR-cp3MINOR-linux_MACHINE")));
   }
 
   @Test
-  void passesAPureFallbackBesideANativeWheel() throws Exception {
-    world.publish(
+  void acceptsPurePythonFallbackAlongsideNativeWheel() throws Exception {
+    fixture.publish(
         List.of(
-            nativeSdist(),
-            world.wheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", compiled()),
-            world.wheel(PURE, HONEST)));
-    assertPasses(world.verify("tool==1.0"), 2);
+            createNativeSdist(),
+            fixture.createWheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", compileNativeWheelFiles()),
+            fixture.createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE)));
+    assertPasses(fixture.verify("tool==1.0"), 2);
   }
 
   @Test
-  void excusesOnlyTheMissingExtensionOfAPureWheel() throws IOException {
-    Upload marked = world.wheel(PURE, MARKED);
-    world.publish(List.of(nativeSdist(), marked));
-    assertDiffers(world.verify("tool==1.0"), marked);
-    for (Upload wheel :
+  void allowsMissingExtensionOnlyInUnmodifiedPureWheel() throws IOException {
+    IndexFile tamperedWheel = fixture.createWheel(PURE_VERSION_AND_TAG, TAMPERED_MODULE);
+    fixture.publish(List.of(createNativeSdist(), tamperedWheel));
+    assertDiffers(fixture.verify("tool==1.0"), tamperedWheel);
+    for (IndexFile wheel :
         List.of(
-            world.wheel(PURE, Map.of("tool.py", HONEST, "_fast.py", MARKED)),
-            world.wheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", HONEST))) {
-      world.publish(List.of(nativeSdist(), wheel));
-      assertThat(world.verify("tool==1.0").out()).containsPattern("differs +tool 1.0 +_fast");
+            fixture.createWheel(
+                PURE_VERSION_AND_TAG, Map.of("tool.py", CLEAN_MODULE, "_fast.py", TAMPERED_MODULE)),
+            fixture.createWheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", CLEAN_MODULE))) {
+      fixture.publish(List.of(createNativeSdist(), wheel));
+      assertThat(fixture.verify("tool==1.0").out()).containsPattern("differs +tool 1.0 +_fast");
     }
   }
 
   @Test
-  void sharesOneBuildBetweenWheels() throws Exception {
-    world.publish(
+  void reusesOneRebuildForTwoManylinuxWheels() throws Exception {
+    fixture.publish(
         List.of(
-            nativeSdist(),
-            world.wheel("1.0-cp3MINOR-cp3MINOR-manylinux2014_MACHINE", compiled()),
-            world.wheel("1.0-cp3MINOR-cp3MINOR-manylinux_2_24_MACHINE", compiled())));
-    assertPasses(world.verify("tool==1.0"), 2);
-    assertThat(world.results())
-        .extracting(one -> one.findPath("tries").asInt(0) == 0)
+            createNativeSdist(),
+            fixture.createWheel(
+                "1.0-cp3MINOR-cp3MINOR-manylinux2014_MACHINE", compileNativeWheelFiles()),
+            fixture.createWheel(
+                "1.0-cp3MINOR-cp3MINOR-manylinux_2_24_MACHINE", compileNativeWheelFiles())));
+    assertPasses(fixture.verify("tool==1.0"), 2);
+    assertThat(fixture.readResults())
+        .extracting(wheelResult -> wheelResult.findPath("tries").asInt(0) == 0)
         .containsExactlyInAnyOrder(true, false);
   }
 }

@@ -16,43 +16,45 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `asaman verify` on what `python -m venv` installs. Debian patches that pip, so no index has it.
 final class VerifyFreshVenvTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
-  void thePipOfItsPythonPassesUntilCodeHidesInIt() throws Exception {
+  void acceptsPreinstalledPipUnlessModified() throws Exception {
     System.setProperty("asaman.uv", Needed.uv().toString());
-    Path root = folder.resolve("venv");
-    python("-m", "venv", root.toString());
-    Commands.Result fresh = verify(root);
-    assertThat(fresh.exitCode()).as(fresh.err() + fresh.out()).isZero();
-    assertThat(fresh.out()).contains("pip ", "of the new environment, unchanged");
+    Path venvDir = tempDir.resolve("venv");
+    runPython("-m", "venv", venvDir.toString());
+    Commands.Result freshVenvResult = verify(venvDir);
+    assertThat(freshVenvResult.exitCode())
+        .as(freshVenvResult.err() + freshVenvResult.out())
+        .isZero();
+    assertThat(freshVenvResult.out()).contains("pip ", "of the new environment, unchanged");
 
-    Path module = VirtualEnvironment.of(root).sitePackages().resolve("pip/__init__.py");
-    String honest = Files.readString(module);
+    Path module = VirtualEnvironment.of(venvDir).sitePackages().resolve("pip/__init__.py");
+    String originalSource = Files.readString(module);
     Files.writeString(module, "MARKER = 1\n", StandardOpenOption.APPEND);
-    python("-m", "py_compile", module.toString());
-    assertThat(verify(root).exitCode()).isOne();
+    runPython("-m", "py_compile", module.toString());
+    assertThat(verify(venvDir).exitCode()).isOne();
 
-    Files.writeString(module, honest);
+    Files.writeString(module, originalSource);
     Files.writeString(module.resolveSibling("marker.py"), "MARKER = 1\n");
-    Commands.Result hidden = verify(root);
-    assertThat(hidden.exitCode()).isEqualTo(1);
-    assertThat(hidden.out())
+    Commands.Result tamperedVenvResult = verify(venvDir);
+    assertThat(tamperedVenvResult.exitCode()).isEqualTo(1);
+    assertThat(tamperedVenvResult.out())
         .contains("is not the bytecode of", "pip/marker.py belongs to no package");
   }
 
-  private static void python(String... arguments) throws Exception {
-    ProcessBuilder python = new ProcessBuilder("python3");
-    python.command().addAll(List.of(arguments));
-    assertThat(python.start().waitFor()).isZero();
+  private static void runPython(String... arguments) throws Exception {
+    ProcessBuilder processBuilder = new ProcessBuilder("python3");
+    processBuilder.command().addAll(List.of(arguments));
+    assertThat(processBuilder.start().waitFor()).isZero();
   }
 
-  private Commands.Result verify(Path root) {
+  private Commands.Result verify(Path venvDir) {
     return new Commands(
-            folder,
+            tempDir,
             Optional.empty(),
-            (environment, out, err, all) ->
-                new CommandLineRunner("asaman", new Console(environment, out, err)).run(all))
-        .run("verify", "--quick", root.toString());
+            (environment, out, err, arguments) ->
+                new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments))
+        .run("verify", "--quick", venvDir.toString());
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.URL;
-import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.project;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.REPOSITORY_URL;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.createProject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,176 +24,191 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 final class VerifyRepositoryTest {
-  @TempDir Path folder;
-  private IndexAndGitRepositoryFixture world;
-  private final SdistBuilder release = project("1.0", URL);
+  @TempDir Path tempDir;
+  private IndexAndGitRepositoryFixture fixture;
+  private final SdistBuilder release = createProject("1.0", REPOSITORY_URL);
 
   @BeforeEach
-  void open() throws IOException {
-    world = new IndexAndGitRepositoryFixture(folder);
+  void setUp() throws IOException {
+    fixture = new IndexAndGitRepositoryFixture(tempDir);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
-  private String check(int exitCode) throws IOException {
-    return world.verify(exitCode, "--quick", "--repository");
+  private String verifyAgainstRepository(int exitCode) throws IOException {
+    return fixture.verifyExpectingExitCode(exitCode, "--quick", "--repository");
   }
 
   @Test
-  void namesTheCommitOnlyWhenAskedAndForgetsAHostThatWasDown() throws Exception {
-    world.publish(release);
-    assertThat(world.verify(0, "--quick")).doesNotContain("repository");
-    assertThat(check(1)).contains("repository-unknown", "could not fetch");
-    String commit = world.commit(URL, release, "v1.0");
-    world.settings("repository = true");
+  void reportsSourceCommitOnceRepositoryBecomesReachable() throws Exception {
+    fixture.publish(release);
+    assertThat(fixture.verifyExpectingExitCode(0, "--quick")).doesNotContain("repository");
+    assertThat(verifyAgainstRepository(1)).contains("repository-unknown", "could not fetch");
+    String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.writeSettings("repository = true");
     for (String format : List.of("text", "markdown", "sarif", "json")) {
-      assertThat(world.verify(0, "--quick", "--format", format))
-          .contains(URL, commit, "main", "metadata");
+      assertThat(fixture.verifyExpectingExitCode(0, "--quick", "--format", format))
+          .contains(REPOSITORY_URL, commit, "main", "metadata");
     }
-    assertThat(world.field("/repository/result")).isEqualTo("verified");
+    assertThat(fixture.readResultField("/repository/result")).isEqualTo("verified");
   }
 
   @Test
-  void everyFormatShowsTheLineAndOnlyItsOwnExceptionAcceptsIt() throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.publish(release.file("tool.py", RepublishableReleaseFixture.MARKED));
-    world.settings(
+  void failsOnSdistCommitMismatchUnlessExplicitlyAllowed() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    fixture.writeSettings(
         "allow = [{ package = 'tool==1.0', result = 'differs', reason = 'x' }, { package = 'tool==1.0', result = 'repository-unknown', reason = 'x' }]");
     for (String format : List.of("markdown", "sarif", "json")) {
-      assertThat(world.verify(1, "--quick", "--repository", "--format", format))
-          .contains("print('not in the source')", URL);
+      assertThat(fixture.verifyExpectingExitCode(1, "--quick", "--repository", "--format", format))
+          .contains("print('not in the source')", REPOSITORY_URL);
     }
-    assertThat(world.field("/decision")).isEqualTo("fails");
-    assertThat(world.field("/decisions/wheel")).isEqualTo("passes");
-    world.settings(
+    assertThat(fixture.readResultField("/decision")).isEqualTo("fails");
+    assertThat(fixture.readResultField("/decisions/wheel")).isEqualTo("passes");
+    fixture.writeSettings(
         "allow = [{ package = 'tool==1.0', result = 'repository-differs', reason = 'read' }]");
-    assertThat(check(0)).contains("allowed: tool 1.0: repository-differs (read)");
-    world.settings("");
-    assertThat(world.verify(0, "--quick", "--repository", "--accept", "--reason", "read"))
+    assertThat(verifyAgainstRepository(0)).contains("allowed: tool 1.0: repository-differs (read)");
+    fixture.writeSettings("");
+    assertThat(
+            fixture.verifyExpectingExitCode(
+                0, "--quick", "--repository", "--accept", "--reason", "read"))
         .contains("accepted in");
-    world.publish(release.backend("print('more')"));
-    check(1);
+    fixture.publish(release.backend("print('more')"));
+    verifyAgainstRepository(1);
   }
 
   @Test
-  void anSdistMustHaveTheHermeticLockOfItsCommit() throws Exception {
-    world.commit(
-        URL, project("1.0", URL).file("pyproject.build.toml", "spec = 'python=3.11'\n"), "v1.0");
-    world.publish(release);
-    assertThat(check(1)).contains("repository-differs", "pyproject.build.toml");
+  void rejectsSdistThatOmitsCommittedBuildLockFile() throws Exception {
+    fixture.commitAndTag(
+        REPOSITORY_URL,
+        createProject("1.0", REPOSITORY_URL).file("pyproject.build.toml", "spec = 'python=3.11'\n"),
+        "v1.0");
+    fixture.publish(release);
+    assertThat(verifyAgainstRepository(1)).contains("repository-differs", "pyproject.build.toml");
   }
 
   @Test
-  void generatedPathsAcceptOnlyWhatTheyName() throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.publish(release.file("backend/table.py", "print('table')\n"));
-    check(1);
-    world.settings(
+  void doesNotExemptModifiedCommittedFileAsGenerated() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.file("backend/table.py", "print('table')\n"));
+    verifyAgainstRepository(1);
+    fixture.writeSettings(
         "allow = [{ package = 'tool', result = 'generated', paths = ['backend/*.py'], reason = 'tables' }]");
-    assertThat(check(0)).contains("0 of 1 release verified", "generated (tables)");
-    world.publish(release.backend("print('more')"));
-    assertThat(check(1)).contains("backend/own.py").doesNotContain("table.py");
+    assertThat(verifyAgainstRepository(0))
+        .contains("0 of 1 release verified", "generated (tables)");
+    fixture.publish(release.backend("print('more')"));
+    assertThat(verifyAgainstRepository(1)).contains("backend/own.py").doesNotContain("table.py");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--quick", "--rebuild"})
-  void aWheelWithoutAnSdistIsComparedWithTheCommit(String depth) throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.settings("repositories.Tool = 'hosts/code.test/team/tool'");
-    world.releases.publish(
-        List.of(world.releases.wheel("1.0-py3-none-any", RepublishableReleaseFixture.HONEST)));
-    assertThat(world.verify(0, depth, "--repository"))
+  void comparesWheelWithCommitWhenSdistIsMissing(String modeOption) throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.writeSettings("repositories.Tool = 'hosts/code.test/team/tool'");
+    fixture.releaseFixture.publish(
+        List.of(
+            fixture.releaseFixture.createWheel(
+                "1.0-py3-none-any", RepublishableReleaseFixture.CLEAN_MODULE)));
+    assertThat(fixture.verifyExpectingExitCode(0, modeOption, "--repository"))
         .contains("the commit explains the wheel", "named by the settings");
-    world.verify(1, depth);
-    world.verify(1, depth, "--repository", "--require", "match");
-    world.releases.publish(
-        List.of(world.releases.wheel("1.0-py3-none-any", RepublishableReleaseFixture.MARKED)));
-    assertThat(world.verify(1, depth, "--repository")).contains("repository-differs", "print(");
+    fixture.verifyExpectingExitCode(1, modeOption);
+    fixture.verifyExpectingExitCode(1, modeOption, "--repository", "--require", "match");
+    fixture.releaseFixture.publish(
+        List.of(
+            fixture.releaseFixture.createWheel(
+                "1.0-py3-none-any", RepublishableReleaseFixture.TAMPERED_MODULE)));
+    assertThat(fixture.verifyExpectingExitCode(1, modeOption, "--repository"))
+        .contains("repository-differs", "print(");
   }
 
   @Test
-  void aWheelWithABuildRecordIsComparedByItsSdist() throws Exception {
-    world.commit(URL, release, "v1.0");
-    RepublishableReleaseFixture.Upload sdist =
-        world.releases.sdist(release.backend("print('more')"));
-    world.releases.publish(List.of(sdist));
-    Path wheels = folder.resolve("wheels");
+  void comparesSdistOfLocallyBuiltWheelWithCommit() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    RepublishableReleaseFixture.IndexFile sdist =
+        fixture.releaseFixture.createSdist(release.backend("print('more')"));
+    fixture.releaseFixture.publish(List.of(sdist));
+    Path wheels = tempDir.resolve("wheels");
     assertThat(
-            world
-                .releases
+            fixture
+                .releaseFixture
                 .commands
                 .run(
                     "build",
-                    world.releases.requirements("tool==1.0", List.of(sdist)).toString(),
+                    fixture
+                        .releaseFixture
+                        .writeRequirements("tool==1.0", List.of(sdist))
+                        .toString(),
                     "--python",
-                    world.releases.python,
+                    fixture.releaseFixture.pythonPath,
                     "-o",
                     wheels.toString())
                 .exitCode())
         .isZero();
-    world.verify(1, wheels.toString(), "--repository");
-    JsonNode built = world.releases.results().getLast();
-    assertThat(built.path("result").asString()).isEqualTo("match");
-    assertThat(built.at("/repository/summary").asString()).contains("print('more')");
+    fixture.verifyExpectingExitCode(1, wheels.toString(), "--repository");
+    JsonNode builtWheelResult = fixture.releaseFixture.readResults().getLast();
+    assertThat(builtWheelResult.path("result").asString()).isEqualTo("match");
+    assertThat(builtWheelResult.at("/repository/summary").asString()).contains("print('more')");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void evidenceHoldsTheOutcomeAndApprovesOnlyAVerifiedRelease(boolean honest) throws Exception {
-    String commit = world.commit(URL, release, "v1.0");
-    world.publish(honest ? release : release.backend("print('more')"));
+  void signsSummaryAttestationOnlyIfSdistMatchesCommit(boolean matchesCommit) throws Exception {
+    String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(matchesCommit ? release : release.backend("print('more')"));
     SigningKey key = SigningKey.generate();
-    Path secret =
-        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.toPem(new char[0]));
-    Path archive = folder.resolve("evidence.zip");
-    Commands.Result run =
-        world.releases.commands.run(
+    Path privateKeyFile =
+        Files.writeString(Files.createTempFile(tempDir, "key", ".pem"), key.toPem(new char[0]));
+    Path archive = tempDir.resolve("evidence.zip");
+    Commands.Result result =
+        fixture.releaseFixture.commands.run(
             "evidence",
-            world.requirements().toString(),
+            fixture.requirementsFile().toString(),
             "--repository",
             "--python",
-            world.releases.python,
+            fixture.releaseFixture.pythonPath,
             "--sign",
-            secret.toString(),
+            privateKeyFile.toString(),
             "-o",
             archive.toString());
-    assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(honest ? 0 : 1);
-    String word = honest ? "verified" : "differs";
+    assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(matchesCommit ? 0 : 1);
+    String expectedStatus = matchesCommit ? "verified" : "differs";
     try (var zip = java.nio.file.FileSystems.newFileSystem(archive)) {
       JsonNode component =
           JsonMapper.shared()
               .readTree(Files.readString(zip.getPath("bom.cdx.json")))
               .at("/components/0");
-      assertThat(component.path("properties").toString()).contains(word, commit);
-      assertThat(component.has("pedigree")).isEqualTo(honest);
+      assertThat(component.path("properties").toString()).contains(expectedStatus, commit);
+      assertThat(component.has("pedigree")).isEqualTo(matchesCommit);
       Path statements = zip.getPath("evidence/tool/1.0/tool-1.0-py3-none-any.whl");
-      String end = key.verifyingKey().shortId() + InTotoStatement.SUFFIX;
+      String fileNameSuffix = key.verifyingKey().shortId() + InTotoStatement.SUFFIX;
       assertThat(
               InTotoStatement.readVerified(
-                      Files.readAllBytes(statements.resolve("rebuild-" + end)), key.verifyingKey())
+                      Files.readAllBytes(statements.resolve("rebuild-" + fileNameSuffix)),
+                      key.verifyingKey())
                   .predicate()
                   .at("/runDetails/byproducts/0/annotations/repository")
                   .toString())
-          .contains(word, commit);
-      assertThat(Files.exists(statements.resolve("summary-" + end))).isEqualTo(honest);
+          .contains(expectedStatus, commit);
+      assertThat(Files.exists(statements.resolve("summary-" + fileNameSuffix)))
+          .isEqualTo(matchesCommit);
     }
   }
 
   @Test
-  void sinceListsLoosenedSettings() throws Exception {
-    world.publish(release);
+  void listsRepositorySettingsLoosenedSinceBaseCommit() throws Exception {
+    fixture.publish(release);
     Files.writeString(
-        folder.resolve("pyproject.toml"),
+        tempDir.resolve("pyproject.toml"),
         "[tool.asaman.verify]\nrepository = true\nallow = [{ package = 'tool', result = 'unknown', reason = 'x' }]");
-    world.git(".", "init");
-    world.git(".", "add", "pyproject.toml", "requirements.txt");
-    world.git(".", "commit", "-m", "Start");
-    world.settings(
+    fixture.runGit(".", "init");
+    fixture.runGit(".", "add", "pyproject.toml", "requirements.txt");
+    fixture.runGit(".", "commit", "-m", "Start");
+    fixture.writeSettings(
         "repositories.tool = 'https://me:secret@code.test/a/b'\nallow = [{ package = 'tool', result = 'generated', paths = ['*.c'], reason = 'x' }]");
-    assertThat(world.verify(0, "--quick", "--since", "HEAD"))
+    assertThat(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD"))
         .contains(
             "repository turned off",
             "new code host: code.test",
@@ -211,24 +226,28 @@ final class VerifyRepositoryTest {
         "allow = [{ package = 'tool', result = 'generated', reason = 'x' }] | list the generated files",
         "allow = [{ package = 'tool', result = 'generated', paths = ['**'], reason = 'x' }] | accepts any file"
       })
-  void refusesBadSettings(String line, String message) throws IOException {
-    world.settings(line);
-    Commands.Result run = world.releases.verify(world.requirements(), "--quick");
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.err()).contains("pyproject.toml:3", message);
+  void rejectsInvalidRepositorySettings(String line, String message) throws IOException {
+    fixture.writeSettings(line);
+    Commands.Result result = fixture.releaseFixture.verify(fixture.requirementsFile(), "--quick");
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.err()).contains("pyproject.toml:3", message);
   }
 
   @Test
-  void aStrayFileFailsOnceTheWheelInstallsIt() throws Exception {
-    world.commit(URL, release, "v1.0");
-    world.publish(release.file("tests/table.json", "marker\n"));
-    check(0);
-    world.releases.publish(
+  void rejectsUncommittedSdistFileOnlyIfShippedInWheel() throws Exception {
+    fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
+    fixture.publish(release.file("tests/table.json", "marker\n"));
+    verifyAgainstRepository(0);
+    fixture.releaseFixture.publish(
         List.of(
-            world.releases.sdist(release),
-            world.releases.wheel(
+            fixture.releaseFixture.createSdist(release),
+            fixture.releaseFixture.createWheel(
                 "1.0-py3-none-any",
-                Map.of("tool.py", RepublishableReleaseFixture.HONEST, "data.json", "marker\n"))));
-    assertThat(check(1)).contains("repository-differs", "tests/table.json");
+                Map.of(
+                    "tool.py",
+                    RepublishableReleaseFixture.CLEAN_MODULE,
+                    "data.json",
+                    "marker\n"))));
+    assertThat(verifyAgainstRepository(1)).contains("repository-differs", "tests/table.json");
   }
 }

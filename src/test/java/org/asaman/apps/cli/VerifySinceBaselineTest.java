@@ -28,13 +28,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class VerifySinceBaselineTest {
-  private static final String TXT = "requirements.txt";
-  private static final String SECOND = "tool-1.0-py2.py3-none-any.whl";
-  private static final String ALLOW =
+  private static final String REQUIREMENTS_FILE = "requirements.txt";
+  private static final String SECOND_WHEEL = "tool-1.0-py2.py3-none-any.whl";
+  private static final String ALLOW_ENTRY =
       "[[verify.allow]]\npackage='tool==1.0'\nresult='unknown'\nreason='no source'\n";
-  private static final Map<String, String> LOCKS =
+  private static final Map<String, String> LOCK_TEMPLATES_BY_FILE_NAME =
       Map.of(
-          TXT,
+          REQUIREMENTS_FILE,
           "tool==1.0 ; MARKER --hash=sha256:HASH",
           "pylock.toml",
           """
@@ -86,147 +86,172 @@ class VerifySinceBaselineTest {
           {"_meta": {"pipfile-spec": 6}, "default": {"tool": {"version": "==1.0", "markers": "MARKER", "hashes": ["sha256:HASH"]}}}
           """);
 
-  @TempDir static Path shared;
-  @TempDir Path project;
+  @TempDir static Path sharedTempDir;
+  @TempDir Path projectDir;
   private final FakeIndex index = new FakeIndex();
-  private String hash = "";
-  private String said = "";
+  private String wheelHash = "";
+  private String lastOutput = "";
 
   /// Without a source distribution, each wheel that is checked is `unknown`, and nothing is built.
   @BeforeEach
-  void open() {
+  void setUp() {
     System.setProperty("asaman.uv", Needed.uv().toString());
-    hash = host(PublishedWheelFixture.WHEEL);
+    wheelHash = publishWheel(PublishedWheelFixture.WHEEL_FILE_NAME);
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     index.close();
   }
 
   static Set<String> names() {
-    return new TreeSet<>(LOCKS.keySet());
+    return new TreeSet<>(LOCK_TEMPLATES_BY_FILE_NAME.keySet());
   }
 
   @ParameterizedTest
   @MethodSource("names")
-  void checksOnlyNewHashesAndWhatAMarkerNowInstalls(String name) throws Exception {
-    assertThat(checked(name, lock(name), lock(name) + "\n")).isEmpty();
-    assertThat(said).contains("no new wheel since HEAD", "1 package unchanged");
-    for (String old :
-        List.of(lock(name).replace(hash, "0".repeat(64)), lock(name).replace("!=", "=="))) {
-      assertThat(checked(name, old, lock(name))).hasSize(1);
-      assertThat(said).doesNotContain("counts as new");
+  void rechecksPackageOnlyWhenHashOrMarkerChanges(String name) throws Exception {
+    assertThat(
+            listWheelsCheckedAfterChange(name, formatLockFile(name), formatLockFile(name) + "\n"))
+        .isEmpty();
+    assertThat(lastOutput).contains("no new wheel since HEAD", "1 package unchanged");
+    for (String oldLock :
+        List.of(
+            formatLockFile(name).replace(wheelHash, "0".repeat(64)),
+            formatLockFile(name).replace("!=", "=="))) {
+      assertThat(listWheelsCheckedAfterChange(name, oldLock, formatLockFile(name))).hasSize(1);
+      assertThat(lastOutput).doesNotContain("counts as new");
     }
   }
 
   @Test
-  void anotherNameSourceIndexOrGroupMakesAFileNew() throws Exception {
-    String now = lock("pylock.toml");
-    for (String old :
+  void rechecksWheelWhenFileNameSdistIndexOrGroupChanges() throws Exception {
+    String newLock = formatLockFile("pylock.toml");
+    for (String oldLock :
         List.of(
-            now.replace("none-any", "none-win32"),
-            now.replace("/simple", "/other"),
-            now
+            newLock.replace("none-any", "none-win32"),
+            newLock.replace("/simple", "/other"),
+            newLock
                 + "sdist = {url='https://team.invalid/tool-1.0.tar.gz', hashes={sha256='"
                 + "0".repeat(64)
                 + "'}}")) {
-      assertThat(checked("pylock.toml", old, now)).hasSize(1);
-      assertThat(said).doesNotContain("counts as new");
+      assertThat(listWheelsCheckedAfterChange("pylock.toml", oldLock, newLock)).hasSize(1);
+      assertThat(lastOutput).doesNotContain("counts as new");
     }
     assertThat(
-            checked("poetry.lock", lock("poetry.lock").replace("main", "dev"), lock("poetry.lock")))
+            listWheelsCheckedAfterChange(
+                "poetry.lock",
+                formatLockFile("poetry.lock").replace("main", "dev"),
+                formatLockFile("poetry.lock")))
         .hasSize(1);
-    assertThat(checked(TXT, "-i https://me:secret@team.invalid/\n" + lock(TXT), lock(TXT)))
+    assertThat(
+            listWheelsCheckedAfterChange(
+                REQUIREMENTS_FILE,
+                "-i https://me:secret@team.invalid/\n" + formatLockFile(REQUIREMENTS_FILE),
+                formatLockFile(REQUIREMENTS_FILE)))
         .hasSize(1);
-    assertThat(said)
+    assertThat(lastOutput)
         .contains("other indexes: the default (was -i https://team.invalid/)")
         .doesNotContain("secret");
   }
 
   @Test
-  void findsAWheelAddedInAnIncludedFile() throws Exception {
-    write(TXT, "-r middle.in");
+  void checksWheelAddedInNestedRequirementsFile() throws Exception {
+    write(REQUIREMENTS_FILE, "-r middle.in");
     write("middle.in", "-r pins");
-    write("pins", lock(TXT));
-    GitTestCommands.commitAll(project);
-    write("pins", lock(TXT) + " --hash=sha256:" + host("tool-1.0-py3-none-win32.whl"));
-    assertThat(verify(TXT, "HEAD").path("wheels")).isEmpty();
-    write("pins", lock(TXT) + " --hash=sha256:" + host(SECOND));
-    assertThat(verify(TXT, "HEAD").path("wheels").toString())
-        .contains(SECOND)
-        .doesNotContain(PublishedWheelFixture.WHEEL);
-    assertThat(said).contains("1 wheel unchanged");
+    write("pins", formatLockFile(REQUIREMENTS_FILE));
+    GitTestCommands.commitAll(projectDir);
+    write(
+        "pins",
+        formatLockFile(REQUIREMENTS_FILE)
+            + " --hash=sha256:"
+            + publishWheel("tool-1.0-py3-none-win32.whl"));
+    assertThat(verify(REQUIREMENTS_FILE, "HEAD").path("wheels")).isEmpty();
+    write(
+        "pins", formatLockFile(REQUIREMENTS_FILE) + " --hash=sha256:" + publishWheel(SECOND_WHEEL));
+    assertThat(verify(REQUIREMENTS_FILE, "HEAD").path("wheels").toString())
+        .contains(SECOND_WHEEL)
+        .doesNotContain(PublishedWheelFixture.WHEEL_FILE_NAME);
+    assertThat(lastOutput).contains("1 wheel unchanged");
   }
 
   @Test
-  void comparesThePackagesOfOtherPlatformsToo() throws Exception {
-    String windows = lock("uv.lock").replace("!=", "==");
-    change("uv.lock", windows, windows);
+  void skipsUnchangedWindowsPackageWithAllPlatformsOption() throws Exception {
+    String windowsLock = formatLockFile("uv.lock").replace("!=", "==");
+    commitThenEdit("uv.lock", windowsLock, windowsLock);
     assertThat(run("uv.lock", "HEAD", "--quick", "--all-platforms").out())
         .contains("no new wheel", "1 package unchanged");
-    write("uv.lock", lock("uv.lock"));
+    write("uv.lock", formatLockFile("uv.lock"));
     assertThat(run("uv.lock", "HEAD", "--quick", "--all-platforms").out()).contains("1 unknown");
   }
 
   @Test
-  void checksAllWhenInDoubt() throws Exception {
-    assertThat(checked(TXT, "tool==1.0", "tool==1.0")).isEmpty();
-    assertThat(said).contains("unchanged by their version");
-    assertThat(checked(TXT, lock(TXT), "tool==1.0")).hasSize(1);
-    assertThat(checked("uv.lock", "<<<<<<<", lock("uv.lock"))).hasSize(1);
-    assertThat(said).contains("HEAD cannot be compared");
-    String absolute = "-r " + write("pins", lock(TXT));
-    assertThat(checked(TXT, absolute, absolute)).hasSize(1);
-    assertThat(verify(TXT, write("old.txt", "-r pins")).path("wheels")).hasSize(1);
-    GitTestCommands.commitAll(project);
+  void checksAllWheelsWhenBaselineCannotBeCompared() throws Exception {
+    assertThat(listWheelsCheckedAfterChange(REQUIREMENTS_FILE, "tool==1.0", "tool==1.0")).isEmpty();
+    assertThat(lastOutput).contains("unchanged by their version");
+    assertThat(
+            listWheelsCheckedAfterChange(
+                REQUIREMENTS_FILE, formatLockFile(REQUIREMENTS_FILE), "tool==1.0"))
+        .hasSize(1);
+    assertThat(listWheelsCheckedAfterChange("uv.lock", "<<<<<<<", formatLockFile("uv.lock")))
+        .hasSize(1);
+    assertThat(lastOutput).contains("HEAD cannot be compared");
+    String absoluteInclude = "-r " + write("pins", formatLockFile(REQUIREMENTS_FILE));
+    assertThat(listWheelsCheckedAfterChange(REQUIREMENTS_FILE, absoluteInclude, absoluteInclude))
+        .hasSize(1);
+    assertThat(verify(REQUIREMENTS_FILE, write("old.txt", "-r pins")).path("wheels")).hasSize(1);
+    GitTestCommands.commitAll(projectDir);
     write(".python-version", "3");
     assertThat(verify("uv.lock", "HEAD").path("wheels")).hasSize(1);
-    write("pdm.lock", lock("pdm.lock"));
+    write("pdm.lock", formatLockFile("pdm.lock"));
     assertThat(verify("pdm.lock", "HEAD").path("wheels")).hasSize(1);
   }
 
   @Test
-  void takesAnOlderFileWithoutARepository() throws Exception {
-    String today = write("uv.lock", lock("uv.lock"));
-    assertThat(verify("uv.lock", write("uv.lock.old", lock("uv.lock"))).path("wheels")).isEmpty();
-    assertThat(run("uv.lock", today).err()).contains("is the file to verify");
+  void acceptsOldLockFileAsBaselineWithoutGit() throws Exception {
+    String currentLockFile = write("uv.lock", formatLockFile("uv.lock"));
+    assertThat(verify("uv.lock", write("uv.lock.old", formatLockFile("uv.lock"))).path("wheels"))
+        .isEmpty();
+    assertThat(run("uv.lock", currentLockFile).err()).contains("is the file to verify");
     assertThat(run("uv.lock", "no-such-name").exitCode()).isEqualTo(2);
   }
 
   @Test
-  void checksAgainAfterAnExceptionIsRemovedOrMoreIsRequired() throws Exception {
-    assertThat(settings(ALLOW, ALLOW).path("wheels")).isEmpty();
-    assertThat(said).doesNotContain("warning", "review");
-    assertThat(settings(ALLOW, "").path("wheels")).hasSize(1);
-    assertThat(settings("", "verify.require='match'").path("wheels")).hasSize(1);
+  void rechecksWheelsWhenPolicyBecomesStricter() throws Exception {
+    assertThat(verifyAfterSettingsChange(ALLOW_ENTRY, ALLOW_ENTRY).path("wheels")).isEmpty();
+    assertThat(lastOutput).doesNotContain("warning", "review");
+    assertThat(verifyAfterSettingsChange(ALLOW_ENTRY, "").path("wheels")).hasSize(1);
+    assertThat(verifyAfterSettingsChange("", "verify.require='match'").path("wheels")).hasSize(1);
   }
 
   @Test
-  void reportsWhatIsLoosened() throws Exception {
+  void reportsSettingsLoosenedSinceBaseCommit() throws Exception {
     write("fix.patch", "--- a/x\n+++ b/x\n@@ -1 +1 @@\n-a\n+b\n");
-    String same = "output='out'\n[packages.other]\npatches=['fix.patch']\n";
-    String before =
-        same
+    String commonSettings = "output='out'\n[packages.other]\npatches=['fix.patch']\n";
+    String oldContent =
+        commonSettings
             + "[verify]\nrequire='match'\nall-groups=true\nall-extras=true\n"
-            + ALLOW
+            + ALLOW_ENTRY
             + "sha256='"
-            + hash
+            + wheelHash
             + "'\n[trust]\nquorum=2\n"
-            + builder("gone", "e")
-            + builder("kept", "e")
+            + formatTrustedBuilder("gone", "e")
+            + formatTrustedBuilder("kept", "e")
             + "projects=['a']\nuntil=2020-01-01T00:00:00Z\n";
-    assertThat(settings(before, before).path("wheels")).isEmpty();
-    assertThat(said).doesNotContain("review");
-    String after =
+    assertThat(verifyAfterSettingsChange(oldContent, oldContent).path("wheels")).isEmpty();
+    assertThat(lastOutput).doesNotContain("review");
+    String newContent =
         "no-hash=true\n"
-            + same
+            + commonSettings
             + "allow-network=true\n"
-            + ALLOW
+            + ALLOW_ENTRY
             + "[trust]\nquorum=1\n"
-            + builder("kept", "f")
-            + builder("added", "e");
-    assertThat(settings(before, after).path("since").findValuesAsString("kind"))
+            + formatTrustedBuilder("kept", "f")
+            + formatTrustedBuilder("added", "e");
+    assertThat(
+            verifyAfterSettingsChange(oldContent, newContent)
+                .path("since")
+                .findValuesAsString("kind"))
         .containsExactlyInAnyOrder(
             "exception",
             "require",
@@ -241,78 +266,82 @@ class VerifySinceBaselineTest {
             "builder-projects",
             "build",
             "option");
-    assertThat(said).contains("asaman.toml: lower quorum: 1 (was 2)");
-    assertThat(run(TXT, "HEAD", "--format=markdown").out()).contains("lower quorum");
+    assertThat(lastOutput).contains("asaman.toml: lower quorum: 1 (was 2)");
+    assertThat(run(REQUIREMENTS_FILE, "HEAD", "--format=markdown").out()).contains("lower quorum");
     assertThat(
             JsonMapper.shared()
-                .readTree(run(TXT, "HEAD", "--format=sarif").out())
+                .readTree(run(REQUIREMENTS_FILE, "HEAD", "--format=sarif").out())
                 .at("/runs/0/results")
                 .toString())
         .contains("loosened-setting", "lower quorum", "asaman.toml");
   }
 
-  private static String builder(String name, String evidence) throws Exception {
+  private static String formatTrustedBuilder(String name, String attestationLocation)
+      throws Exception {
     VerifyingKey key =
         new VerifyingKey(
             KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic(), "ed25519");
-    return "[[trust.builder]]\nname='%s'\nkey='%s'\nevidence='%s'\n".formatted(name, key, evidence);
+    return "[[trust.builder]]\nname='%s'\nkey='%s'\nevidence='%s'\n"
+        .formatted(name, key, attestationLocation);
   }
 
-  private String host(String name) {
+  private String publishWheel(String name) {
     byte[] wheel = PublishedWheelFixture.zip(Map.of(name, new byte[0]));
     index.add("tool", name, wheel, Map.of());
     return FakeIndex.sha256(wheel);
   }
 
-  private String lock(String name) {
-    return Objects.requireNonNull(LOCKS.get(name))
+  private String formatLockFile(String name) {
+    return Objects.requireNonNull(LOCK_TEMPLATES_BY_FILE_NAME.get(name))
         .replace("MARKER", "os_name != 'nt'")
-        .replace("FILE", PublishedWheelFixture.WHEEL)
-        .replace("HASH", hash);
+        .replace("FILE", PublishedWheelFixture.WHEEL_FILE_NAME)
+        .replace("HASH", wheelHash);
   }
 
-  private JsonNode settings(String before, String after) throws Exception {
-    write(TXT, lock(TXT));
-    change("asaman.toml", before, after);
-    return verify(TXT, "HEAD");
+  private JsonNode verifyAfterSettingsChange(String oldContent, String newContent)
+      throws Exception {
+    write(REQUIREMENTS_FILE, formatLockFile(REQUIREMENTS_FILE));
+    commitThenEdit("asaman.toml", oldContent, newContent);
+    return verify(REQUIREMENTS_FILE, "HEAD");
   }
 
-  private JsonNode checked(String name, String before, String after) throws Exception {
-    change(name, before, after);
+  private JsonNode listWheelsCheckedAfterChange(String name, String oldContent, String newContent)
+      throws Exception {
+    commitThenEdit(name, oldContent, newContent);
     return verify(name, "HEAD").path("wheels");
   }
 
-  private void change(String name, String before, String after) throws Exception {
-    write(name, before);
-    GitTestCommands.commitAll(project);
-    write(name, after);
+  private void commitThenEdit(String name, String oldContent, String newContent) throws Exception {
+    write(name, oldContent);
+    GitTestCommands.commitAll(projectDir);
+    write(name, newContent);
   }
 
   private String write(String name, String text) throws IOException {
-    return Files.writeString(project.resolve(name), text).toString();
+    return Files.writeString(projectDir.resolve(name), text).toString();
   }
 
-  private JsonNode verify(String name, String since) throws IOException {
-    Path json = shared.resolve("result.json");
+  private JsonNode verify(String name, String baseline) throws IOException {
+    Path json = sharedTempDir.resolve("result.json");
     Files.deleteIfExists(json);
-    Commands.Result result = run(name, since, "--json=" + json);
-    said = result.out() + result.err();
-    assertThat(json).as(said).exists();
+    Commands.Result result = run(name, baseline, "--json=" + json);
+    lastOutput = result.out() + result.err();
+    assertThat(json).as(lastOutput).exists();
     return JsonMapper.shared().readTree(json);
   }
 
-  private Commands.Result run(String name, String since, String... more) {
-    return new Commands(shared, Optional.of(index), PublishedWheelFixture::program)
+  private Commands.Result run(String name, String baseline, String... extraOptions) {
+    return new Commands(sharedTempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
         .run(
             Stream.concat(
                     Stream.of(
                         "verify",
-                        project.resolve(name).toString(),
+                        projectDir.resolve(name).toString(),
                         "--since",
-                        since,
+                        baseline,
                         "--python",
-                        PublishedWheelFixture.python()),
-                    Stream.of(more))
+                        PublishedWheelFixture.findPython()),
+                    Stream.of(extraOptions))
                 .toArray(String[]::new));
   }
 }

@@ -28,52 +28,52 @@ import tools.jackson.databind.json.JsonMapper;
 final class VerifyWheelWithBuildRecordTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @BeforeAll
-  static void useTheUvOfTheCheckout() {
+  static void configureUvPath() {
     System.setProperty("asaman.uv", Needed.uv().toString());
   }
 
   @Test
-  void aWheelIsBuiltAgainFromItsRecordAlone() throws IOException {
+  void rebuildsWheelFromBuildRecordWithoutLockFile() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
-    JsonNode verdict = verify(0, wheel);
-    assertThat(verdict.path("result").asString()).isEqualTo("match");
-    assertThat(verdict.path("filename").asString()).isEqualTo("clean-1.0-py3-none-any.whl");
-    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
-    Commands.Result strange =
+    JsonNode wheelResult = verify(0, wheel);
+    assertThat(wheelResult.path("result").asString()).isEqualTo("match");
+    assertThat(wheelResult.path("filename").asString()).isEqualTo("clean-1.0-py3-none-any.whl");
+    Path emptyDirectory = Files.createDirectory(tempDir.resolve("elsewhere"));
+    Commands.Result missingSdistResult =
         run(
             "verify",
             wheel.getParent().toString(),
             "--no-index",
             "--find-links",
-            elsewhere.toString());
-    assertThat(strange.exitCode()).isEqualTo(1);
-    assertThat(strange.out()).contains("the index lacks the source distribution");
+            emptyDirectory.toString());
+    assertThat(missingSdistResult.exitCode()).isEqualTo(1);
+    assertThat(missingSdistResult.out()).contains("the index lacks the source distribution");
   }
 
   @Test
-  void aWheelWithOtherInputsThanHereNamesThemFirst() throws IOException {
+  void reportsDifferentPythonVersionAsCauseOfMismatch() throws IOException {
     Path wheel = build(new Suspect("clean", "files['x.txt'] = sys.version.split()[0]"));
     Path record = Path.of(wheel + ".build.json");
     // As if another interpreter and another sandbox had built another wheel.
-    Path other = build(new Suspect("clean", "files['x.txt'] = '3.99.0'"));
-    String changed =
+    Path otherWheel = build(new Suspect("clean", "files['x.txt'] = '3.99.0'"));
+    String editedRecord =
         Files.readString(record, UTF_8)
             .replaceFirst("\"version\" : \"3\\.[0-9.]+\"", "\"version\" : \"3.99.0\"")
             .replaceFirst(
                 "\"sha256\" : \"[0-9a-f]{64}\"",
-                "\"sha256\" : \"" + Digest.of(Files.readAllBytes(other)).hash() + "\"");
-    Files.copy(other, wheel, StandardCopyOption.REPLACE_EXISTING);
-    Files.writeString(record, changed, UTF_8);
-    JsonNode verdict = verify(1, wheel);
-    assertThat(verdict.path("summary").asString())
+                "\"sha256\" : \"" + Digest.of(Files.readAllBytes(otherWheel)).hash() + "\"");
+    Files.copy(otherWheel, wheel, StandardCopyOption.REPLACE_EXISTING);
+    Files.writeString(record, editedRecord, UTF_8);
+    JsonNode wheelResult = verify(1, wheel);
+    assertThat(wheelResult.path("summary").asString())
         .contains("interpreter", "3.99.0 in one build", "x.txt");
   }
 
   @Test
-  void aWheelWithoutItsRecordOrWithOtherBytesIsRefused() throws IOException {
+  void rejectsWheelWithWrongHashOrMalformedBuildRecord() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     Path record = Path.of(wheel + ".build.json");
     Files.writeString(wheel, "other");
@@ -84,39 +84,40 @@ final class VerifyWheelWithBuildRecordTest {
         .hasLineCount(1);
   }
 
-  private static void edit(Path wheel, String from, String to) throws IOException {
+  private static void editBuildRecord(Path wheel, String regex, String replacement)
+      throws IOException {
     Path record = Path.of(wheel + ".build.json");
     String text = Files.readString(record, UTF_8);
-    assertThat(text).containsPattern(from);
-    Files.writeString(record, text.replaceFirst(from, to), UTF_8);
+    assertThat(text).containsPattern(regex);
+    Files.writeString(record, text.replaceFirst(regex, replacement), UTF_8);
   }
 
   /// Puts another wheel and its hash into the place of the one that was built.
   private void tamper(Path wheel) throws IOException {
-    Path other = build(new Suspect("clean", "files['x.txt'] = 'a back door'"));
-    Files.copy(other, wheel, StandardCopyOption.REPLACE_EXISTING);
-    edit(
+    Path otherWheel = build(new Suspect("clean", "files['x.txt'] = 'a back door'"));
+    Files.copy(otherWheel, wheel, StandardCopyOption.REPLACE_EXISTING);
+    editBuildRecord(
         wheel,
         "\"sha256\" : \"[0-9a-f]{64}\"",
-        "\"sha256\" : \"" + Digest.of(Files.readAllBytes(other)).hash() + "\"");
+        "\"sha256\" : \"" + Digest.of(Files.readAllBytes(otherWheel)).hash() + "\"");
   }
 
   @ParameterizedTest
   @CsvSource({"Clean, 1.0", "clean, 1.0.0", "CLEAN, 1"})
-  void aTamperedWheelIsFoundHoweverItsRecordSpellsTheRelease(String name, String version)
+  void detectsTamperingWhenRecordedNameIsNotNormalized(String name, String version)
       throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     tamper(wheel);
-    edit(wheel, "\"name\" : \"clean\"", "\"name\" : \"" + name + "\"");
-    edit(wheel, "\"version\" : \"1.0\"", "\"version\" : \"" + version + "\"");
+    editBuildRecord(wheel, "\"name\" : \"clean\"", "\"name\" : \"" + name + "\"");
+    editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"" + version + "\"");
     assertThat(verify(1, wheel).path("result").asString()).isEqualTo("differs");
   }
 
   @Test
-  void aWheelThatNothingWasComparedWithIsNotVerified() throws IOException {
+  void rejectsBuildRecordForDifferentVersion() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     tamper(wheel);
-    edit(wheel, "\"version\" : \"1.0\"", "\"version\" : \"2.0\"");
+    editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"2.0\"");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("has the build record of another release");
@@ -124,9 +125,9 @@ final class VerifyWheelWithBuildRecordTest {
 
   /// With such a setting setuptools installs files that the sdist has for its tests.
   @Test
-  void aRecordWithSettingsOfTheBackendIsNotBelieved() throws IOException {
+  void rejectsBuildRecordWithUnexpectedConfigSettings() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
-    edit(
+    editBuildRecord(
         wheel,
         "\"config-settings\" : \\{ \\}",
         "\"config-settings\" : { \"--global-option\": [\"build\", \"--build-lib=tests\"] }");
@@ -136,43 +137,47 @@ final class VerifyWheelWithBuildRecordTest {
   }
 
   @Test
-  void aWheelUnderAnotherNameIsNotVerified() throws IOException {
+  void rejectsWheelRenamedToDifferentPackage() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     String name = "requests-9.0-py3-none-any.whl";
-    Path other = Files.copy(wheel, wheel.resolveSibling(name));
-    Files.copy(Path.of(wheel + ".build.json"), Path.of(other + ".build.json"));
-    Commands.Result renamed = run("verify", other.toString());
-    assertThat(renamed.exitCode()).isEqualTo(2);
-    assertThat(renamed.err())
+    Path otherWheel = Files.copy(wheel, wheel.resolveSibling(name));
+    Files.copy(Path.of(wheel + ".build.json"), Path.of(otherWheel + ".build.json"));
+    Commands.Result renamedWheelResult = run("verify", otherWheel.toString());
+    assertThat(renamedWheelResult.exitCode()).isEqualTo(2);
+    assertThat(renamedWheelResult.err())
         .contains("its build record says clean-1.0-py3-none-any.whl")
         .hasLineCount(1);
-    edit(other, "\"filename\" : \"clean-1.0-py3-none-any.whl\"", "\"filename\" : \"" + name + "\"");
-    Commands.Result misnamed = run("verify", other.toString());
-    assertThat(misnamed.exitCode()).isEqualTo(2);
-    assertThat(misnamed.err()).contains("has the build record of another release");
+    editBuildRecord(
+        otherWheel,
+        "\"filename\" : \"clean-1.0-py3-none-any.whl\"",
+        "\"filename\" : \"" + name + "\"");
+    Commands.Result editedRecordResult = run("verify", otherWheel.toString());
+    assertThat(editedRecordResult.exitCode()).isEqualTo(2);
+    assertThat(editedRecordResult.err()).contains("has the build record of another release");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"%s/planted.tar.gz", "../../planted.tar.gz", "..", ""})
-  void anSdistThatARecordNamesAsAPathIsNotFetched(String name) throws IOException {
+  void rejectsPathTraversalInRecordedSdistName(String name) throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
-    String path = name.formatted(folder);
-    edit(wheel, "\"filename\" : \"clean-1.0.tar.gz\"", "\"filename\" : \"" + path + "\"");
+    String path = name.formatted(tempDir);
+    editBuildRecord(
+        wheel, "\"filename\" : \"clean-1.0.tar.gz\"", "\"filename\" : \"" + path + "\"");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("is not a build record").hasLineCount(1);
-    assertThat(folder.resolve("planted.tar.gz")).doesNotExist();
+    assertThat(tempDir.resolve("planted.tar.gz")).doesNotExist();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s/shutdown", "https://%s/", "file:///dev/zero"})
-  void noAddressOfThisMachineThatARecordNamesIsAsked(String address) throws IOException {
+  void doesNotFetchLocalUrlsFromBuildRecord(String urlTemplate) throws IOException {
     try (FakeIndex index = new FakeIndex()) {
       Path wheel = build(new Suspect("clean", "pass"));
-      String url = address.formatted(index.authority());
-      edit(wheel, "\"run\" : \\{", "\"run\" : { \"sdist-url\" : \"" + url + "\",");
+      String url = urlTemplate.formatted(index.authority());
+      editBuildRecord(wheel, "\"run\" : \\{", "\"run\" : { \"sdist-url\" : \"" + url + "\",");
       Commands.Result result =
-          commands(Optional.empty()).runWithStore("other", "verify", wheel.toString());
+          createRunner(Optional.empty()).runWithStore("other", "verify", wheel.toString());
       assertThat(result.exitCode()).isEqualTo(1);
       assertThat(result.err() + result.out()).contains("nowhere else with its hash");
       assertThat(index.requests()).isEmpty();
@@ -180,8 +185,8 @@ final class VerifyWheelWithBuildRecordTest {
   }
 
   @Test
-  void aWheelOfALocalIndexOrFolderIsVerifiedWhereNothingIsRemembered() throws IOException {
-    Path sdist = new Suspect("clean", "pass").write(folder);
+  void fetchesSdistFromIndexOrFindLinksWhenCacheIsEmpty() throws IOException {
+    Path sdist = new Suspect("clean", "pass").write(tempDir);
     try (FakeIndex index = new FakeIndex()) {
       FakeIndex _ =
           index.add(
@@ -189,40 +194,43 @@ final class VerifyWheelWithBuildRecordTest {
               "clean-1.0.tar.gz",
               Files.readAllBytes(sdist),
               Map.of("upload-time", "2024-03-01T00:00:00Z"));
-      Path requirements = Files.writeString(folder.resolve("r.txt"), "clean==1.0\n");
-      Path wheels = folder.resolve("of-index");
-      Commands commands = commands(Optional.of(index));
-      Commands.Result built =
+      Path requirements = Files.writeString(tempDir.resolve("r.txt"), "clean==1.0\n");
+      Path wheels = tempDir.resolve("of-index");
+      Commands commands = createRunner(Optional.of(index));
+      Commands.Result buildResult =
           commands.run("-r", requirements.toString(), "--no-hash", "-o", wheels.toString());
-      assertThat(built.exitCode()).as(built.err()).isZero();
-      Commands.Result verified = commands.runWithStore("other", "verify", wheels.toString());
-      assertThat(verified.exitCode()).as(verified.err() + verified.out()).isZero();
-      Commands.Result found =
-          commands(Optional.empty())
+      assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+      Commands.Result indexResult = commands.runWithStore("other", "verify", wheels.toString());
+      assertThat(indexResult.exitCode()).as(indexResult.err() + indexResult.out()).isZero();
+      Commands.Result findLinksResult =
+          createRunner(Optional.empty())
               .runWithStore(
-                  "third", "verify", wheels.toString(), "--find-links", folder.toString());
-      assertThat(found.exitCode()).as(found.err() + found.out()).isZero();
+                  "third", "verify", wheels.toString(), "--find-links", tempDir.toString());
+      assertThat(findLinksResult.exitCode())
+          .as(findLinksResult.err() + findLinksResult.out())
+          .isZero();
     }
   }
 
-  private Path build(Suspect suspect) throws IOException {
-    Path wheels = Files.createTempDirectory(folder, "wheels");
+  private Path build(Suspect project) throws IOException {
+    Path wheels = Files.createTempDirectory(tempDir, "wheels");
     // Only the first sdist is published.
-    Path sdist = suspect.write(Files.exists(folder.resolve("clean-1.0.tar.gz")) ? wheels : folder);
+    Path sdist =
+        project.write(Files.exists(tempDir.resolve("clean-1.0.tar.gz")) ? wheels : tempDir);
     Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString());
     assertThat(result.exitCode()).as(result.err()).isZero();
-    return wheels.resolve(suspect.name() + "-1.0-py3-none-any.whl");
+    return wheels.resolve(project.name() + "-1.0-py3-none-any.whl");
   }
 
   private JsonNode verify(int exitCode, Path wheel) throws IOException {
-    Path json = folder.resolve("verdicts.json");
+    Path json = tempDir.resolve("verdicts.json");
     Commands.Result result =
         run(
             "verify",
             wheel.toString(),
             "--no-index",
             "--find-links",
-            folder.toString(),
+            tempDir.toString(),
             "--json",
             json.toString());
     assertThat(result.exitCode()).as(result.err() + result.out()).isEqualTo(exitCode);
@@ -230,14 +238,14 @@ final class VerifyWheelWithBuildRecordTest {
   }
 
   private Commands.Result run(String... arguments) {
-    return commands(Optional.empty()).run(arguments);
+    return createRunner(Optional.empty()).run(arguments);
   }
 
-  private Commands commands(Optional<FakeIndex> index) {
+  private Commands createRunner(Optional<FakeIndex> index) {
     return new Commands(
-        folder,
+        tempDir,
         index,
-        (environment, out, err, all) ->
-            new CommandLineRunner("asaman", new Console(environment, out, err)).run(all));
+        (environment, out, err, arguments) ->
+            new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments));
   }
 }

@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
-import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
-import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -29,167 +29,192 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class VerifyWheelsPropertyTest {
   /// Commits a change on a branch that `main` then merges without taking it. That commit becomes
   /// the merge base, though the tip of `main` never had its files.
-  static final String MERGED_WITHOUT_ITS_CHANGES =
+  static final String MISLEADING_MERGE_BASE_SCRIPT =
       """
       git checkout -qB change; git add -A; git commit -q --allow-empty -m change
       git checkout -qf main; git merge -q --no-ff -s ours -m merge change
       git checkout -qf change; git commit -q --allow-empty -m later\
       """;
 
-  private static final String PYLOCK = "pylock.verified.toml";
-  private static final String INSTALL =
+  private static final String VERIFIED_PYLOCK = "pylock.verified.toml";
+  private static final String PIP_INSTALL_TEMPLATE =
       "rm -rf ../%1$s; ../pip/bin/pip install --isolated --no-compile --no-cache-dir --target ../%1$s --no-index --find-links %2$s -r "
-          + VERIFIED;
-  private static final List<String> HISTORIES =
+          + VERIFIED_REQUIREMENTS;
+  private static final List<String> GIT_HISTORY_SCRIPTS =
       List.of(
           "",
           "git checkout -qB change; git add -A; git commit -q --allow-empty -m change",
-          MERGED_WITHOUT_ITS_CHANGES);
+          MISLEADING_MERGE_BASE_SCRIPT);
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
 
   @ParameterizedTest
   @CsvSource({"true, false", "false, false", "false, true"})
-  void verifyFailsOrInstallersGetTheHonestFiles(boolean inGit, boolean autoBuildTag)
-      throws Exception {
-    try (SyncedProjectFixture world = new SyncedProjectFixture(folder, autoBuildTag)) {
-      String wheel = world.demoWheel(".");
-      List<String> changes = prepare(world, inGit);
-      Set<Boolean> verdicts = new HashSet<>();
+  void passesVerificationOnlyIfPipInstallsOriginalFiles(
+      boolean areWheelsInGit, boolean autoBuildTag) throws Exception {
+    try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir, autoBuildTag)) {
+      String wheel = fixture.findDemoWheel(".");
+      List<String> tamperScripts = prepareProjects(fixture, areWheelsInGit);
+      Set<Boolean> observedOutcomes = new HashSet<>();
       for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
         // The first case changes nothing, and must pass.
         String script =
-            Stream.generate(() -> withRandomFiles(any(changes), wheel))
+            Stream.generate(() -> bindRandomVariables(pickRandom(tamperScripts), wheel))
                     .limit(i == 0 ? 0 : 1 + random.nextInt(3))
                     .collect(Collectors.joining())
-                + any(HISTORIES);
-        world.shell(script);
+                + pickRandom(GIT_HISTORY_SCRIPTS);
+        fixture.runShell(script);
         boolean passes =
-            (random.nextBoolean() ? world.verify() : world.verify("--since", "main")).exitCode()
+            (random.nextBoolean() ? fixture.verify() : fixture.verify("--since", "main")).exitCode()
                 == 0;
-        assertThat(passes ? installsOnlyHonestFiles(world, inGit) : i > 0)
+        assertThat(passes ? installsOnlyOriginalFiles(fixture, areWheelsInGit) : i > 0)
             .as("seed %d: %s", seed, script)
             .isTrue();
-        verdicts.add(passes);
-        world.reset();
+        observedOutcomes.add(passes);
+        fixture.reset();
       }
-      assertThat(verdicts).containsExactlyInAnyOrder(true, false);
+      assertThat(observedOutcomes).containsExactlyInAnyOrder(true, false);
     }
   }
 
   /// `test_hermetic_fields.py` does the same for the fields that only hermetic locks have.
   @Test
-  void aChangedFieldOfTheLockFailsOrIsFreeAndGivesTheHonestWheels() throws Exception {
-    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
-      world.write("uv.toml", "exclude-newer = '2025-01-01'\n");
-      ends(0, world.sync());
-      ends(0, world.verify());
-      world.commit();
-      List<String> wrongPasses = new ArrayList<>();
+  void acceptsEditedLockFieldOnlyIfWheelsStayIdentical() throws Exception {
+    try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
+      fixture.write("uv.toml", "exclude-newer = '2025-01-01'\n");
+      assertExitCode(0, fixture.sync());
+      assertExitCode(0, fixture.verify());
+      fixture.commit();
+      List<String> wronglyAcceptedFields = new ArrayList<>();
       for (LockField field : LockField.all().stream().filter(field -> !field.hermetic()).toList()) {
-        world.syncFromLock(field.change(world.read(LOCK)));
-        if (world.verify().exitCode() == 0
-            && !(field.free() && world.tries("test -z \"$(git status --porcelain '*.whl')\""))) {
-          wrongPasses.add(field.name());
+        fixture.syncFromLock(field.change(fixture.read(LOCK_FILE)));
+        if (fixture.verify().exitCode() == 0
+            && !(field.free()
+                && fixture.tryRunShell("test -z \"$(git status --porcelain '*.whl')\""))) {
+          wronglyAcceptedFields.add(field.name());
         }
-        world.reset();
+        fixture.reset();
       }
-      assertThat(wrongPasses).isEmpty();
+      assertThat(wronglyAcceptedFields).isEmpty();
     }
   }
 
   /// pip installs the honest files, and no verified file permits another that a wheelhouse could
   /// serve.
-  private static boolean installsOnlyHonestFiles(SyncedProjectFixture world, boolean inGit)
-      throws Exception {
-    return world.tries(
-        INSTALL.formatted("got", inGit ? "wheels" : "../honest-wheels")
+  private static boolean installsOnlyOriginalFiles(
+      SyncedProjectFixture fixture, boolean areWheelsInGit) throws Exception {
+    return fixture.tryRunShell(
+        PIP_INSTALL_TEMPLATE.formatted("got", areWheelsInGit ? "wheels" : "../honest-wheels")
             + "; diff -r ../honest ../got; "
             + "test -z \"$(cat verified-* pylock.* | grep -oE '[0-9a-f]{64}' | grep -vFf ../honest-hashes)\"");
   }
 
   /// Makes the honest project, and beside it the generated files of three dishonest ones.
-  private static List<String> prepare(SyncedProjectFixture world, boolean inGit) throws Exception {
-    world.write("uv.toml", "no-binary-package = ['tool']\n");
-    ends(0, world.sync());
-    ends(0, world.generate("--format", "pylock"));
-    world.commit();
-    world.shell(
+  private static List<String> prepareProjects(SyncedProjectFixture fixture, boolean areWheelsInGit)
+      throws Exception {
+    fixture.write("uv.toml", "no-binary-package = ['tool']\n");
+    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.generate("--format", "pylock"));
+    fixture.commit();
+    fixture.runShell(
         "python3 -m venv ../pip; cp -r wheels ../honest-wheels; sha256sum wheels/*.whl | cut -c-64 > ../honest-hashes; "
-            + INSTALL.formatted("honest", "wheels"));
-    world.syncMarked();
-    world.syncWithOtherSettings("tool", "rm uv.toml");
-    ends(0, world.sync("--only-binary", "demo"));
-    ends(0, world.generate("--format", "pylock"));
-    world.shell("cp -r . ../published");
-    world.reset();
-    List<String> changes = changes(world);
-    if (!inGit) {
-      world.shell(
+            + PIP_INSTALL_TEMPLATE.formatted("honest", "wheels"));
+    fixture.createTamperedCopy();
+    fixture.createCopyWithOtherSettings("tool", "rm uv.toml");
+    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    assertExitCode(0, fixture.generate("--format", "pylock"));
+    fixture.runShell("cp -r . ../published");
+    fixture.reset();
+    List<String> tamperScripts = createTamperScripts(fixture);
+    if (!areWheelsInGit) {
+      fixture.runShell(
           "git rm -q wheels/*.whl*; sed -i \"1i wheels-from = ['../honest-wheels']\" asaman.toml");
-      world.commit();
+      fixture.commit();
     }
-    return changes;
+    return tamperScripts;
   }
 
-  private static List<String> changes(SyncedProjectFixture world) throws IOException {
-    String honest = BuildLockFixture.sha256(world.app.resolve(world.demoWheel(".")));
-    String markedWheel = "../marked/" + world.demoWheel("../marked");
-    String marked = BuildLockFixture.sha256(world.app.resolve(markedWheel));
-    String permit = "; sed -i 's/" + honest + "/& --hash=sha256:" + marked + "/' " + VERIFIED;
-    String replaceHash =
-        "sed -i s/" + honest + "/$(sha256sum ../$FROM/wheels/demo*.whl | cut -c-64)/ ";
+  private static List<String> createTamperScripts(SyncedProjectFixture fixture) throws IOException {
+    String originalHash =
+        BuildLockFixture.sha256(fixture.projectDir.resolve(fixture.findDemoWheel(".")));
+    String tamperedWheel = "../marked/" + fixture.findDemoWheel("../marked");
+    String tamperedHash = BuildLockFixture.sha256(fixture.projectDir.resolve(tamperedWheel));
+    String addHashCommand =
+        "; sed -i 's/"
+            + originalHash
+            + "/& --hash=sha256:"
+            + tamperedHash
+            + "/' "
+            + VERIFIED_REQUIREMENTS;
+    String replaceHashCommand =
+        "sed -i s/" + originalHash + "/$(sha256sum ../$FROM/wheels/demo*.whl | cut -c-64)/ ";
     return List.of(
-        world.forgery() + " " + PYLOCK,
-        "cp -r ../$FROM/{wheels," + LOCK + "," + VERIFIED + "} .; rm " + PYLOCK,
-        "cp ../$FROM/{" + LOCK + "," + VERIFIED + "} .; rm -f wheels/*.whl* " + PYLOCK,
+        fixture.createWheelForgeryScript() + " " + VERIFIED_PYLOCK,
+        "cp -r ../$FROM/{wheels,"
+            + LOCK_FILE
+            + ","
+            + VERIFIED_REQUIREMENTS
+            + "} .; rm "
+            + VERIFIED_PYLOCK,
+        "cp ../$FROM/{"
+            + LOCK_FILE
+            + ","
+            + VERIFIED_REQUIREMENTS
+            + "} .; rm -f wheels/*.whl* "
+            + VERIFIED_PYLOCK,
         "cp ../$FROM/$FILE $FILE",
-        replaceHash + VERIFIED + " " + PYLOCK,
-        replaceHash + PYLOCK,
-        "cp ../published/" + PYLOCK + " pylock.verified-more.toml",
-        "cp " + markedWheel + " wheels/$NAME" + permit,
+        replaceHashCommand + VERIFIED_REQUIREMENTS + " " + VERIFIED_PYLOCK,
+        replaceHashCommand + VERIFIED_PYLOCK,
+        "cp ../published/" + VERIFIED_PYLOCK + " pylock.verified-more.toml",
+        "cp " + tamperedWheel + " wheels/$NAME" + addHashCommand,
         "mkdir -p more; cp "
-            + markedWheel
+            + tamperedWheel
             + " more/$NAME; echo \"<a href='../more/$NAME'>x</a>\" > wheels/links.htm"
-            + permit,
-        "ln -s ../" + markedWheel + " wheels/$NAME" + permit,
+            + addHashCommand,
+        "ln -s ../" + tamperedWheel + " wheels/$NAME" + addHashCommand,
         "cp ../marked/*.tar.gz wheels; sed -i s/"
-            + honest
+            + originalHash
             + "/$(sha256sum ../marked/*.tar.gz | cut -c-64)/ "
-            + VERIFIED,
+            + VERIFIED_REQUIREMENTS,
         "mv wheels/$DEMO wheels/$NAME; sed s/$DEMO/$NAME/ wheels/$DEMO.build.json > wheels/$NAME.build.json",
-        "sed -i s/$DEMO/$NAME/ " + VERIFIED,
-        "rm -f wheels/other*; sed -i '/^other/,$d' " + VERIFIED,
+        "sed -i s/$DEMO/$NAME/ " + VERIFIED_REQUIREMENTS,
+        "rm -f wheels/other*; sed -i '/^other/,$d' " + VERIFIED_REQUIREMENTS,
         "rm $FILE",
         "grep -q build-tag asaman.toml && sed -i /build-tag/d asaman.toml || sed -i \"1i build-tag = 'auto'\" asaman.toml",
         "mv $FILE moved; ln -s $PWD/moved $FILE",
         "sed -i ${LINE}d $FILE",
-        "sed -i \"${LINE}i # a comment\" " + VERIFIED,
-        "sed -i 's/, from the settings//' " + LOCK,
-        "sed -i -E '/# (wheel|inputs)/d' " + VERIFIED,
-        "sed -i 's/ = /=/' " + LOCK,
+        "sed -i \"${LINE}i # a comment\" " + VERIFIED_REQUIREMENTS,
+        "sed -i 's/, from the settings//' " + LOCK_FILE,
+        "sed -i -E '/# (wheel|inputs)/d' " + VERIFIED_REQUIREMENTS,
+        "sed -i 's/ = /=/' " + LOCK_FILE,
         "touch wheels/README.md");
   }
 
-  private String withRandomFiles(String change, String wheel) {
+  private String bindRandomVariables(String script, String wheel) {
     return "(DEMO=%s FROM=%s FILE=%s NAME=%s LINE=%d; %s) || true\n"
         .formatted(
             Path.of(wheel).getFileName(),
-            any(List.of("marked", "published", "tool")),
-            any(List.of(LOCK, VERIFIED, PYLOCK, wheel, wheel + ".build.json")),
-            any(
+            pickRandom(List.of("marked", "published", "tool")),
+            pickRandom(
+                List.of(
+                    LOCK_FILE,
+                    VERIFIED_REQUIREMENTS,
+                    VERIFIED_PYLOCK,
+                    wheel,
+                    wheel + ".build.json")),
+            pickRandom(
                 List.of(
                     "demo-1.0-1-py3-none-any.whl",
                     "demo-1.0-0X0123456789ab-py3-none-any.whl",
                     "Demo-1.0.0-py2.py3-none-any.whl",
                     "demo-1.0+x-py3-none-any.whl")),
             1 + random.nextInt(15),
-            change);
+            script);
   }
 
-  private String any(List<String> choices) {
+  private String pickRandom(List<String> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

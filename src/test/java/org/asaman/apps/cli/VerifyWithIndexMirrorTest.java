@@ -19,104 +19,132 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class VerifyWithIndexMirrorTest {
-  private static final String WINDOWS = "tool-1.0-cp311-cp311-win_amd64.whl";
-  private static final Map<String, Object> BARE = Map.of("hashes", Map.of());
-  private static final byte[] OTHER = {1};
-  @TempDir Path folder;
-  private PublishedWheelFixture world;
+  private static final String WINDOWS_WHEEL = "tool-1.0-cp311-cp311-win_amd64.whl";
+  private static final Map<String, Object> METADATA_WITHOUT_HASHES = Map.of("hashes", Map.of());
+  private static final byte[] OTHER_CONTENT = {1};
+  @TempDir Path tempDir;
+  private PublishedWheelFixture fixture;
 
   @BeforeEach
-  void open() {
-    world = new PublishedWheelFixture(folder);
-    world.index.add("tool", PublishedWheelFixture.WHEEL, world.honest(), BARE);
+  void setUp() {
+    fixture = new PublishedWheelFixture(tempDir);
+    fixture.index.add(
+        "tool",
+        PublishedWheelFixture.WHEEL_FILE_NAME,
+        fixture.originalWheel(),
+        METADATA_WITHOUT_HASHES);
   }
 
   @AfterEach
-  void close() {
-    world.close();
+  void tearDown() {
+    fixture.close();
   }
 
   @Test
-  void aHashIsUnknownWhileItMayBeThatOfAReplacedSource() throws Exception {
-    String line = "tool==1.0 --hash=" + sha512(world.honest()) + " --hash=" + sha512(OTHER);
-    assertThat(verify("requirements.txt", line)).containsExactlyInAnyOrder("match", "unknown");
-    assertThat(world.results().toString()).contains(sha512(OTHER), "--extra-index-url", "a guess");
-    world.index.add("tool", WINDOWS, OTHER, BARE);
-    assertThat(verify("requirements.txt", line)).containsExactly("match");
+  void reportsUnknownWhenUnmatchedHashMayBelongToSdist() throws Exception {
+    String requirement =
+        "tool==1.0 --hash=" + sha512(fixture.originalWheel()) + " --hash=" + sha512(OTHER_CONTENT);
+    assertThat(verify("requirements.txt", requirement))
+        .containsExactlyInAnyOrder("match", "unknown");
+    assertThat(fixture.readResults().toString())
+        .contains(sha512(OTHER_CONTENT), "--extra-index-url", "a guess");
+    fixture.index.add("tool", WINDOWS_WHEEL, OTHER_CONTENT, METADATA_WITHOUT_HASHES);
+    assertThat(verify("requirements.txt", requirement)).containsExactly("match");
   }
 
   @Test
-  void aMirrorMayLackTheLockedWheelsOfOtherPlatforms() throws IOException {
+  void acceptsMirrorThatLacksWheelsForOtherPlatforms() throws IOException {
     assertThat(
             verifyLock(
-                entry(PublishedWheelFixture.WHEEL, world.honest()) + "," + entry(WINDOWS, OTHER)))
+                formatLockEntry(PublishedWheelFixture.WHEEL_FILE_NAME, fixture.originalWheel())
+                    + ","
+                    + formatLockEntry(WINDOWS_WHEEL, OTHER_CONTENT)))
         .containsExactly("match");
-    assertThat(folder.resolve("result.json")).content().contains(WINDOWS).doesNotContain("a guess");
+    assertThat(tempDir.resolve("result.json"))
+        .content()
+        .contains(WINDOWS_WHEEL)
+        .doesNotContain("a guess");
   }
 
   @Test
-  void aFileOfAnotherIndexIsUnknown() throws IOException {
-    assertThat(verifyLock(entry(PublishedWheelFixture.WHEEL, OTHER))).containsExactly("unknown");
-    assertThat(world.result().path("summary").asString())
-        .contains(PublishedWheelFixture.WHEEL, "https://team.invalid/simple", "--extra-index-url");
+  void reportsUnknownForWheelLockedFromDifferentIndex() throws IOException {
+    assertThat(verifyLock(formatLockEntry(PublishedWheelFixture.WHEEL_FILE_NAME, OTHER_CONTENT)))
+        .containsExactly("unknown");
+    assertThat(fixture.readFirstResult().path("summary").asString())
+        .contains(
+            PublishedWheelFixture.WHEEL_FILE_NAME,
+            "https://team.invalid/simple",
+            "--extra-index-url");
   }
 
   @Test
-  void aLocalVersionWithoutHashOrSourceIsUnknown() throws IOException {
-    world.index.add("tool", "tool-2.0+cpu-py3-none-any.whl", world.honest(), BARE);
+  void reportsUnknownForLocalVersionWithoutSdist() throws IOException {
+    fixture.index.add(
+        "tool", "tool-2.0+cpu-py3-none-any.whl", fixture.originalWheel(), METADATA_WITHOUT_HASHES);
     assertThat(verify("requirements.txt", "tool==2.0+cpu")).containsExactly("unknown");
-    assertThat(world.result().path("summary").asString()).contains("has no source distribution");
+    assertThat(fixture.readFirstResult().path("summary").asString())
+        .contains("has no source distribution");
   }
 
   @Test
-  void aSpareHashIsAWarningOnlyIfAllOfferedFilesAreListed() throws Exception {
-    String noWheel =
+  void toleratesExtraHashOnlyIfAllIndexFilesArePinned() throws Exception {
+    String requirementWithoutWheelHash =
         "tool==1.0 --hash="
-            + sha512(Files.readAllBytes(folder.resolve("tool-1.0.tar.gz")))
+            + sha512(Files.readAllBytes(tempDir.resolve("tool-1.0.tar.gz")))
             + " --hash="
-            + sha512(OTHER);
-    String line = noWheel + " --hash=" + sha512(world.honest());
-    var run = world.verify(Files.writeString(folder.resolve("r.txt"), line).toString());
-    assertThat(run.exitCode()).as(run.out()).isZero();
-    assertThat(run.err()).contains("not verified: tool 1.0 " + sha512(OTHER));
-    assertThat(run.out()).contains("left out: 1 hash not in the index");
-    assertThat(verify("r.txt", noWheel)).containsExactly("differs");
-    world.index.add("tool", "tool-1.0-1-py3-none-any.whl", new byte[] {2}, BARE);
-    assertThat(verify("r.txt", line)).containsExactlyInAnyOrder("match", "unknown");
+            + sha512(OTHER_CONTENT);
+    String requirement = requirementWithoutWheelHash + " --hash=" + sha512(fixture.originalWheel());
+    var result =
+        fixture.verify(Files.writeString(tempDir.resolve("r.txt"), requirement).toString());
+    assertThat(result.exitCode()).as(result.out()).isZero();
+    assertThat(result.err()).contains("not verified: tool 1.0 " + sha512(OTHER_CONTENT));
+    assertThat(result.out()).contains("left out: 1 hash not in the index");
+    assertThat(verify("r.txt", requirementWithoutWheelHash)).containsExactly("differs");
+    fixture.index.add(
+        "tool", "tool-1.0-1-py3-none-any.whl", new byte[] {2}, METADATA_WITHOUT_HASHES);
+    assertThat(verify("r.txt", requirement)).containsExactlyInAnyOrder("match", "unknown");
   }
 
   @Test
-  void aStrayWheelDoesNotHideTheLock() throws IOException {
-    Path project = world.file(world.honest()).getParent();
+  void findsLockFileInDirectoryThatAlsoContainsWheel() throws IOException {
+    Path project = fixture.writeLocalWheel(fixture.originalWheel()).getParent();
     Files.writeString(project.resolve("requirements.txt"), "tool\n");
-    assertThat(VerifyTargetsParser.filesOf(project)).isEmpty();
+    assertThat(VerifyTargetsParser.findDependencyFiles(project)).isEmpty();
     Path lock = Files.writeString(project.resolve("uv.lock"), "version = 1\n");
     var targets =
         VerifyTargetsParser.parse(List.of(project.toString()), InputStream.nullInputStream());
-    assertThat(targets.files()).containsExactly(lock);
-    assertThat(targets.originals()).hasSize(1);
+    assertThat(targets.dependencyFiles()).containsExactly(lock);
+    assertThat(targets.wheelsAndRecipes()).hasSize(1);
   }
 
   @Test
-  void aBuildTakesTheDateOfTheLockAndWarnsOfLinkedTools() throws IOException {
-    byte[] sdist = Files.readAllBytes(new Suspect("app", "").write(folder));
-    world.index.add("app", "app-1.0.tar.gz", sdist, BARE);
+  void usesLockedUploadTimeWhenMirrorListsNoDates() throws IOException {
+    byte[] sdist = Files.readAllBytes(new Suspect("app", "").write(tempDir));
+    fixture.index.add("app", "app-1.0.tar.gz", sdist, METADATA_WITHOUT_HASHES);
     Files.writeString(
-        folder.resolve("asaman.toml"), "[packages.app]\nextra-build-requires = ['tool']\n");
+        tempDir.resolve("asaman.toml"), "[packages.app]\nextra-build-requires = ['tool']\n");
     String lock =
         Files.writeString(
-                folder.resolve("pylock.toml"),
+                tempDir.resolve("pylock.toml"),
                 "lock-version = '1.0'\n[[packages]]\nname = 'app'\nversion = '1.0'\nsdist = "
-                    + entry("app-1.0.tar.gz", sdist))
+                    + formatLockEntry("app-1.0.tar.gz", sdist))
             .toString();
-    String out = folder.resolve("out").toString();
-    var dated = world.run("-r", lock, "-o", out);
-    assertThat(dated.exitCode()).as(dated.err()).isZero();
-    assertThat(dated.err()).contains("2025-01-02").doesNotContain("upload date is not known");
-    String links = world.file(world.honest()).getParent().toString();
+    String outputDir = tempDir.resolve("out").toString();
+    var buildResult = fixture.run("-r", lock, "-o", outputDir);
+    assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
+    assertThat(buildResult.err()).contains("2025-01-02").doesNotContain("upload date is not known");
+    String findLinksDir = fixture.writeLocalWheel(fixture.originalWheel()).getParent().toString();
     assertThat(
-            world
-                .run("-r", lock, "-o", out, "--find-links", links, "--exclude-newer", "2020-01-01")
+            fixture
+                .run(
+                    "-r",
+                    lock,
+                    "-o",
+                    outputDir,
+                    "--find-links",
+                    findLinksDir,
+                    "--exclude-newer",
+                    "2020-01-01")
                 .err())
         .contains("does not apply to build tools from --find-links: tool 1.0");
   }
@@ -126,7 +154,7 @@ class VerifyWithIndexMirrorTest {
         + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-512").digest(content));
   }
 
-  private static String entry(String name, byte[] content) {
+  private static String formatLockEntry(String name, byte[] content) {
     return "{url='https://team.invalid/%s', upload-time=2025-01-02T00:00:00Z, hashes={sha256='%s'}}"
         .formatted(name, FakeIndex.sha256(content));
   }
@@ -147,7 +175,11 @@ class VerifyWithIndexMirrorTest {
   }
 
   private List<String> verify(String name, String text) throws IOException {
-    var _ = world.verify(Files.writeString(folder.resolve(name), text).toString());
-    return world.results().valueStream().map(wheel -> wheel.path("result").asString()).toList();
+    var _ = fixture.verify(Files.writeString(tempDir.resolve(name), text).toString());
+    return fixture
+        .readResults()
+        .valueStream()
+        .map(wheel -> wheel.path("result").asString())
+        .toList();
   }
 }

@@ -11,31 +11,32 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
 class FindingSeverityOrderTest {
-  private static VerificationFinding added(String path) {
+  private static VerificationFinding createAddedFileFinding(String path) {
     return VerificationFinding.of(FindingType.ADDED_FILE, path);
   }
 
   @Test
-  void codeComesFirstAndEveryFileIsNamedOrCounted() {
+  void listsFindingsInCodeBeforeFindingsInDataFiles() {
     List<VerificationFinding> findings = new ArrayList<>();
     for (int i = 0; i < 11; i++) {
-      findings.add(added("a" + i + ".txt"));
+      findings.add(createAddedFileFinding("a" + i + ".txt"));
     }
     findings.add(
         VerificationFinding.of(FindingType.CHANGED_FILE, "core.py")
-            .naming(new FindingHeadlineDetail.AddedLine("pay()")));
+            .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("pay()")));
     findings.add(
         VerificationFinding.of(FindingType.ADDED_FILE, "start.pth")
-            .naming(new FindingHeadlineDetail.AddedLine("import marker")));
+            .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("import marker")));
     List<WheelVerificationResult> wheels =
         List.of(
-            VerificationReportFixture.differing(
+            VerificationReportFixture.createMismatchResult(
                 "a", List.of(VerificationFinding.of(FindingType.LINE_ENDS, "crlf.py"))),
-            VerificationReportFixture.differing("b", List.of(added("old.txt"))),
-            VerificationReportFixture.differing("c", findings));
+            VerificationReportFixture.createMismatchResult(
+                "b", List.of(createAddedFileFinding("old.txt"))),
+            VerificationReportFixture.createMismatchResult("c", findings));
     List<String> lines = new ArrayList<>();
     new VerificationTextFormatter(lines::add, false, false)
-        .print(VerificationReportFixture.of(wheels));
+        .print(VerificationReportFixture.createReport(wheels));
     assertThat(String.join("\n", lines))
         .containsSubsequence(
             "start.pth",

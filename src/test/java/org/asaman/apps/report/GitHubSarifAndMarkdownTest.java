@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,10 +20,10 @@ import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.OpenAndAcceptedViolations;
 import org.asaman.proof.policy.PolicyDecisionStatus;
 import org.asaman.proof.policy.VerificationPolicyDecision;
 import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.policy.ViolationsByAcceptance;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,118 +34,135 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// SARIF and Markdown keep to what GitHub accepts.
 class GitHubSarifAndMarkdownTest {
-  private static final String FINGERPRINT = "primaryLocationLineHash";
-  private static final String URI = "/locations/0/physicalLocation/artifactLocation/uri";
-  @TempDir Path folder;
+  private static final String FINGERPRINT_KEY = "primaryLocationLineHash";
+  private static final String LOCATION_URI_POINTER =
+      "/locations/0/physicalLocation/artifactLocation/uri";
+  @TempDir Path tempDir;
 
-  private static VerificationFinding added(String path) {
+  private static VerificationFinding createAddedFileFinding(String path) {
     return VerificationFinding.of(FindingType.ADDED_FILE, path);
   }
 
-  private static WheelVerificationResult listed(
+  private static WheelVerificationResult createResultAtLine(
       Path lock, int line, VerificationFinding... findings) {
-    return VerificationReportFixture.differing("a", List.of(findings))
-        .at(Optional.of(new LineLocation(lock.toString(), line)));
+    return VerificationReportFixture.createMismatchResult("a", List.of(findings))
+        .withRequirementLocation(Optional.of(new LineLocation(lock.toString(), line)));
   }
 
-  private static JsonNode run(Path from, List<WheelVerificationResult> wheels) {
+  private static JsonNode formatSarifRun(Path workingDir, List<WheelVerificationResult> wheels) {
     return JsonMapper.shared()
         .readTree(
-            VerificationSarifFormatter.of("asaman 1", VerificationReportFixture.of(wheels), from))
+            VerificationSarifFormatter.format(
+                "asaman 1", VerificationReportFixture.createReport(wheels), workingDir))
         .at("/runs/0");
   }
 
-  private static String fileOf(Path from, Path lock) {
-    return run(from, List.of(listed(lock, 3, added("a.py")))).at("/results/0" + URI).asString();
+  private static String getReportedFileUri(Path workingDir, Path lock) {
+    return formatSarifRun(
+            workingDir, List.of(createResultAtLine(lock, 3, createAddedFileFinding("a.py"))))
+        .at("/results/0" + LOCATION_URI_POINTER)
+        .asString();
   }
 
   @Test
-  void everyResultPointsAtAFileOfTheRepository() throws IOException {
-    Path repository = folder.resolve("repository");
+  void keepsSarifLocationsInsideRepository() throws IOException {
+    Path repository = tempDir.resolve("repository");
     Files.createDirectories(repository.resolve(".git"));
     Path app = Files.createDirectory(repository.resolve("my app"));
-    Path outside = Files.createFile(folder.resolve("requirements.txt"));
-    assertThat(fileOf(app, outside)).isEqualTo("pyproject.toml");
+    Path fileOutsideRepository = Files.createFile(tempDir.resolve("requirements.txt"));
+    assertThat(getReportedFileUri(app, fileOutsideRepository)).isEqualTo("pyproject.toml");
     Files.createFile(repository.resolve("asaman.sarif"));
     Files.createFile(repository.resolve("main.py"));
-    assertThat(fileOf(app, outside)).isEqualTo("main.py");
+    assertThat(getReportedFileUri(app, fileOutsideRepository)).isEqualTo("main.py");
     Files.createFile(app.resolve("pyproject.toml"));
-    assertThat(fileOf(app, Path.of("-"))).isEqualTo("my%20app/pyproject.toml");
+    assertThat(getReportedFileUri(app, Path.of("-"))).isEqualTo("my%20app/pyproject.toml");
     Path lock = Files.createFile(repository.resolve("uv.lock"));
-    assertThat(fileOf(app, Files.createSymbolicLink(app.resolve("uv.lock"), lock)))
+    assertThat(getReportedFileUri(app, Files.createSymbolicLink(app.resolve("uv.lock"), lock)))
         .isEqualTo("uv.lock");
   }
 
   @Test
-  void eachFindingKeepsItsOwnFingerprintWhenTheLockAndOtherFindingsChange() throws IOException {
-    Path lock = Files.createFile(folder.resolve("uv.lock"));
+  void keepsSarifFingerprintStableWhenLockLineMoves() throws IOException {
+    Path lock = Files.createFile(tempDir.resolve("uv.lock"));
     VerificationFinding first =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .naming(new FindingHeadlineDetail.Remark("too large"));
+            .withHeadlineDetail(new FindingHeadlineDetail.Remark("too large"));
     VerificationFinding second =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .naming(new FindingHeadlineDetail.Remark("unreadable"));
-    List<String> before =
-        run(folder, List.of(listed(lock, 3, first, second), listed(lock, 4, first)))
-            .findValuesAsString(FINGERPRINT);
-    assertThat(before).hasSize(3).doesNotHaveDuplicates();
-    assertThat(run(folder, List.of(listed(lock, 9, second))).findValuesAsString(FINGERPRINT))
-        .containsExactly(before.get(1));
+            .withHeadlineDetail(new FindingHeadlineDetail.Remark("unreadable"));
+    List<String> originalFingerprints =
+        formatSarifRun(
+                tempDir,
+                List.of(
+                    createResultAtLine(lock, 3, first, second), createResultAtLine(lock, 4, first)))
+            .findValuesAsString(FINGERPRINT_KEY);
+    assertThat(originalFingerprints).hasSize(3).doesNotHaveDuplicates();
+    assertThat(
+            formatSarifRun(tempDir, List.of(createResultAtLine(lock, 9, second)))
+                .findValuesAsString(FINGERPRINT_KEY))
+        .containsExactly(originalFingerprints.get(1));
   }
 
   @Test
-  void aRuleIsAsSevereAsItsWorstFile() {
+  void setsSarifRuleSeverityFromMostSevereFinding() {
     List<VerificationFinding> findings =
-        List.of(added("a.txt"), added("a.pth"), VerificationFinding.of(FindingType.LINK, "a.py"));
-    JsonNode run = run(folder, List.of(VerificationReportFixture.differing("a", findings)));
-    assertThat(run.get("results").findValuesAsString("security-severity"))
+        List.of(
+            createAddedFileFinding("a.txt"),
+            createAddedFileFinding("a.pth"),
+            VerificationFinding.of(FindingType.LINK, "a.py"));
+    JsonNode sarifRun =
+        formatSarifRun(
+            tempDir, List.of(VerificationReportFixture.createMismatchResult("a", findings)));
+    assertThat(sarifRun.get("results").findValuesAsString("security-severity"))
         .containsExactly("9.5", "8.0", "3.0");
-    assertThat(run.get("tool").findValuesAsString("security-severity"))
+    assertThat(sarifRun.get("tool").findValuesAsString("security-severity"))
         .containsExactly("9.5", "8.0");
-    assertThat(run.at("/tool/driver/rules/1/fullDescription/text").asString())
+    assertThat(sarifRun.at("/tool/driver/rules/1/fullDescription/text").asString())
         .isEqualTo("A file is a link.");
-    assertThat(run.at("/tool/driver/rules/1/help/text").asString())
+    assertThat(sarifRun.at("/tool/driver/rules/1/help/text").asString())
         .contains("Tell the project.", "docs/rules.md#link");
   }
 
   @Test
-  void everyRuleHasAWholeSentence() {
+  void describesEverySarifRuleWithFullSentence() {
     assertThat(FindingType.values())
         .allSatisfy(rule ->
-            assertThat(SarifRule.of(rule).description()).matches("[A-Z]\\w*( [\\w,':-]+){3,}\\."));
+            assertThat(SarifRule.forFindingType(rule).description())
+                .matches("[A-Z]\\w*( [\\w,':-]+){3,}\\."));
   }
 
   @Test
-  void tooManyResultsLoseTheLeastSevere() {
+  void dropsLeastSevereSarifResultsBeyond5000() {
     List<VerificationFinding> findings =
         Stream.concat(
-                IntStream.range(0, 99).mapToObj(i -> added(i + ".txt")), Stream.of(added("a.py")))
+                IntStream.range(0, 99).mapToObj(i -> createAddedFileFinding(i + ".txt")),
+                Stream.of(createAddedFileFinding("a.py")))
             .toList();
-    JsonNode run =
-        run(
-            folder,
+    JsonNode sarifRun =
+        formatSarifRun(
+            tempDir,
             IntStream.range(0, 51)
-                .mapToObj(i -> VerificationReportFixture.differing("w" + i, findings))
+                .mapToObj(i -> VerificationReportFixture.createMismatchResult("w" + i, findings))
                 .toList());
-    assertThat(run.get("results").findValuesAsString("security-severity"))
+    assertThat(sarifRun.get("results").findValuesAsString("security-severity"))
         .hasSize(5_000)
         .filteredOn("8.0"::equals)
         .hasSize(51);
-    assertThat(run.get("invocations").toString()).contains("left out: 100 results");
+    assertThat(sarifRun.get("invocations").toString()).contains("left out: 100 results");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\u202e", "語"})
-  void markdownFitsAJobSummaryAndStillShowsAFinding(String letter) {
-    String wide = letter.repeat(2_000);
+  void truncatesMarkdownToFitGitHubJobSummary(String letter) {
+    String longText = letter.repeat(2_000);
     List<VerificationFinding> findings =
         IntStream.range(0, 11)
             .mapToObj(i ->
-                VerificationFinding.of(FindingType.ADDED_FILE, i + wide + ".pth")
-                    .naming(new FindingHeadlineDetail.AddedLine(wide)))
+                VerificationFinding.of(FindingType.ADDED_FILE, i + longText + ".pth")
+                    .withHeadlineDetail(new FindingHeadlineDetail.AddedLine(longText)))
             .toList();
     List<WheelWithPolicyDecisions> entries = new ArrayList<>();
-    VerificationConfig.AllowEntry exception =
+    VerificationConfig.AllowEntry allowEntry =
         new VerificationConfig.AllowEntry(
             ProjectName.of("a"),
             Optional.empty(),
@@ -155,20 +171,21 @@ class GitHubSarifAndMarkdownTest {
             "read",
             List.of());
     for (int i = 0; i < 300; i++) {
-      WheelVerificationResult wheel = VerificationReportFixture.differing(i + wide, findings);
-      entries.add(VerificationReportFixture.POLICY.decide(wheel));
+      WheelVerificationResult wheel =
+          VerificationReportFixture.createMismatchResult(i + longText, findings);
+      entries.add(VerificationReportFixture.DEFAULT_POLICY.evaluate(wheel));
       entries.add(
           new WheelWithPolicyDecisions(
               wheel,
               new VerificationPolicyDecision<>(
                   PolicyDecisionStatus.ALLOWED,
-                  wheel.outcome(),
-                  List.of(exception),
-                  OpenAndAcceptedViolations.NONE),
+                  wheel.wheelComparison(),
+                  List.of(allowEntry),
+                  ViolationsByAcceptance.NONE),
               Optional.empty()));
     }
     String markdown =
-        VerificationMarkdownFormatter.of(
+        VerificationMarkdownFormatter.format(
             VerificationReport.of(new VerificationRunResult(entries, VerificationCoverage.NONE)));
     assertThat(markdown.getBytes(UTF_8).length).isLessThan(1 << 20);
     assertThat(markdown).contains("more lines; the text report has them", "### ");

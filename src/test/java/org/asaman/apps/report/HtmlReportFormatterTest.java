@@ -17,8 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
 class HtmlReportFormatterTest {
 
   @Test
-  void noTextCanEndTheElementThatHoldsTheData() {
-    List<WheelReproducibilityResult> verdicts =
+  void escapesClosingScriptTagInEmbeddedJson() {
+    List<WheelReproducibilityResult> results =
         Stream.of(
                 "</script><script>alert(1)</script>",
                 "<!--<script>",
@@ -26,10 +26,10 @@ class HtmlReportFormatterTest {
                 "%s%n\\u003c",
                 "line\u2028line\u2029 \u202e\u0007\0",
                 "\ud83d\ude00 \ud800")
-            .map(JsonReportFormatterTest::different)
+            .map(JsonReportFormatterTest::createNonReproducibleResult)
             .toList();
-    String json = JsonReportFormatter.verdicts("asaman 1.0.0", verdicts);
-    Document page = Jsoup.parse(HtmlReportFormatter.of(json));
+    String json = JsonReportFormatter.verdicts("asaman 1.0.0", results);
+    Document page = Jsoup.parse(HtmlReportFormatter.render(json));
     String data = page.expectFirst("#data").data();
     assertThat(data).matches("[\\n -~&&[^<>&]]+");
     assertThat(JsonMapper.shared().readTree(data)).isEqualTo(JsonMapper.shared().readTree(json));
@@ -37,18 +37,19 @@ class HtmlReportFormatterTest {
   }
 
   @Test
-  void theScriptKnowsEveryWordOfTheData() {
-    String script = Jsoup.parse(HtmlReportFormatter.of("{}")).select("script").last().data();
-    Stream<Object> words =
+  void definesJavaScriptLabelForEveryReportedEnumValue() {
+    String script = Jsoup.parse(HtmlReportFormatter.render("{}")).select("script").last().data();
+    Stream<Object> enumValues =
         Stream.of(
-                WheelReproducibilityResult.Result.values(),
+                WheelReproducibilityResult.Verdict.values(),
                 BuildDifferenceCause.values(),
                 WheelMemberSource.Kind.values(),
                 org.asaman.proof.compare.ArchiveSimilarityLevel.values(),
                 org.asaman.proof.model.WheelMatchLevel.values(),
-                Stream.of(FindingCategory.values()).filter(FindingCategory::isGrave).toArray())
+                Stream.of(FindingCategory.values()).filter(FindingCategory::isSevere).toArray())
             .flatMap(Stream::of);
-    assertThat(words)
-        .allSatisfy(word -> assertThat(script).containsPattern("\n  \"?" + word + "\"?: "));
+    assertThat(enumValues)
+        .allSatisfy(
+            enumValue -> assertThat(script).containsPattern("\n  \"?" + enumValue + "\"?: "));
   }
 }

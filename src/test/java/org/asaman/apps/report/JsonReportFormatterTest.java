@@ -20,8 +20,8 @@ import tools.jackson.databind.json.JsonMapper;
 class JsonReportFormatterTest {
 
   @Test
-  void theDocumentNamesItsFormAndTheProgram() {
-    JsonNode document = read(different("six"));
+  void includesSchemaAndProgramVersion() {
+    JsonNode document = formatAndParse(createNonReproducibleResult("six"));
     assertThat(document.propertyNames()).containsExactly("schema", "program", "wheels");
     assertThat(document.path("schema").asString()).isEqualTo("asaman/stress/1");
     assertThat(document.path("program").asString()).isEqualTo("asaman 1.0.0");
@@ -29,8 +29,8 @@ class JsonReportFormatterTest {
   }
 
   @Test
-  void aDifferentWheelHasItsRebuildsAndCauses() {
-    JsonNode wheel = read(different("six")).path("wheels").path(0);
+  void includesRebuildsAndCausesForNonReproducibleWheel() {
+    JsonNode wheel = formatAndParse(createNonReproducibleResult("six")).path("wheels").path(0);
     assertThat(wheel.propertyNames())
         .containsExactly(
             "name",
@@ -60,8 +60,8 @@ class JsonReportFormatterTest {
   }
 
   @Test
-  void anUnbuildableWheelSaysWhyAndHasEmptyLists() {
-    WheelReproducibilityResult verdict =
+  void includesErrorAndEmptyListsForUnbuildableWheel() {
+    WheelReproducibilityResult result =
         new WheelReproducibilityResult(
             "orjson",
             "3.10.5",
@@ -74,22 +74,22 @@ class JsonReportFormatterTest {
             Optional.empty(),
             Optional.of(new Problem.Usage("error: can't find Rust compiler")),
             Duration.ZERO);
-    JsonNode wheel = read(verdict).path("wheels").path(0);
+    JsonNode wheel = formatAndParse(result).path("wheels").path(0);
     assertThat(wheel.path("problem").path(0).asString()).contains("can't find Rust compiler");
-    for (String list : List.of("rebuilds", "causes", "naked", "notes")) {
-      assertThat(wheel.path(list).isArray()).isTrue();
-      assertThat(wheel.path(list).isEmpty()).isTrue();
+    for (String fieldName : List.of("rebuilds", "causes", "naked", "notes")) {
+      assertThat(wheel.path(fieldName).isArray()).isTrue();
+      assertThat(wheel.path(fieldName).isEmpty()).isTrue();
     }
   }
 
-  private static JsonNode read(WheelReproducibilityResult verdict) {
-    String text = JsonReportFormatter.verdicts("asaman 1.0.0", List.of(verdict));
+  private static JsonNode formatAndParse(WheelReproducibilityResult result) {
+    String text = JsonReportFormatter.verdicts("asaman 1.0.0", List.of(result));
     assertThat(text).endsWith("}\n");
     return JsonMapper.shared().readTree(text);
   }
 
   /// A verdict that has a text wherever there may be one.
-  static WheelReproducibilityResult different(String text) {
+  static WheelReproducibilityResult createNonReproducibleResult(String text) {
     ArchiveDifference difference =
         new ArchiveDifference(text, ArchiveDifference.Kind.TEXT, text, text, text, List.of(text));
     List<NondeterminismFinding> findings =
@@ -104,7 +104,7 @@ class JsonReportFormatterTest {
         text,
         text,
         text,
-        List.of(new WheelReproducibilityResult.Rebuild(text, text)),
+        List.of(new WheelReproducibilityResult.RebuildSummary(text, text)),
         findings,
         Optional.of(findings),
         List.of(text),

@@ -30,57 +30,63 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class MustFixFailureHintsTest {
   private static final DistributionFileId WHEEL =
       DistributionFileId.of(WheelName.parse("tool-1.0-py3-none-any.whl"), "a".repeat(64));
-  private static final WheelVerificationResult TRACED =
+  private static final WheelVerificationResult PASSING_QUICK_CHECK =
       WheelVerificationResult.of(WHEEL, new QuickCheckResult(List.of(), List.of(), false));
-  private static final GitRepositoryCheckResult.Compared SDIST =
-      new GitRepositoryCheckResult.Compared("tool-1.0.tar.gz", "b".repeat(64));
+  private static final GitRepositoryCheckResult.ComparedFile SDIST =
+      new GitRepositoryCheckResult.ComparedFile("tool-1.0.tar.gz", "b".repeat(64));
 
-  private static VerificationRunResult decide(
-      WheelVerificationResult result, List<AcceptedFinding> accepted) {
+  private static VerificationRunResult applyStrictPolicy(
+      WheelVerificationResult result, List<AcceptedFinding> acceptedFindings) {
     return new VerificationPolicy(
             WheelMatchLevel.COMPILED,
             VerificationConfig.NONE
                 .withFlagIf(BooleanVerificationSetting.REPOSITORY, true)
                 .withFlagIf(BooleanVerificationSetting.STRICT, true)
-                .withAcceptedFindings(accepted))
-        .decide(List.of(result), VerificationCoverage.NONE);
+                .withAcceptedFindings(acceptedFindings))
+        .evaluate(List.of(result), VerificationCoverage.NONE);
   }
 
-  private static String leftAfterAccept(WheelVerificationResult result) {
-    VerificationRunResult after =
-        decide(
+  private static String getHintsAfterAcceptingAll(WheelVerificationResult result) {
+    VerificationRunResult resultAfterAccept =
+        applyStrictPolicy(
             result,
-            AcceptedFindingsUpdatePlanner.open(decide(result, List.of()).entries()).stream()
-                .map(one -> one.accept(ProjectName.of("tool"), "read"))
+            AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+                    applyStrictPolicy(result, List.of()).evaluatedWheels())
+                .stream()
+                .map(violation -> violation.toAcceptedFinding(ProjectName.of("tool"), "read"))
                 .toList());
-    List<String> lines = MustFixFailureHints.of(VerificationReport.of(after));
-    assertThat(lines.isEmpty()).isEqualTo(after.passes());
+    List<String> lines = MustFixFailureHints.formatHints(VerificationReport.of(resultAfterAccept));
+    assertThat(lines.isEmpty()).isEqualTo(resultAfterAccept.passes());
     return String.join("\n", lines);
   }
 
   @ParameterizedTest
   @EnumSource(FindingType.class)
-  void everyRuleCanBeAcceptedButInAnAlteredFile(FindingType rule) {
-    List<VerificationFinding> found =
-        List.of(VerificationFinding.of(rule, "tool.py").asNote().counted());
+  void allowsAcceptingAnyFindingUnlessWheelWasAlteredLocally(FindingType findingType) {
+    List<VerificationFinding> findings =
+        List.of(VerificationFinding.of(findingType, "tool.py").asNote().escalateNote());
     assertThat(
-            leftAfterAccept(
-                WheelVerificationResult.of(WHEEL, new QuickCheckResult(found, List.of(), false))))
+            getHintsAfterAcceptingAll(
+                WheelVerificationResult.of(
+                    WHEEL, new QuickCheckResult(findings, List.of(), false))))
         .isEmpty();
-    WheelVerificationResult rebuilt =
+    WheelVerificationResult rebuildResult =
         WheelVerificationResult.of(
             WHEEL,
-            WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "", List.of(), List.of(), found));
-    assertThat(leftAfterAccept(rebuilt)).isEmpty();
-    assertThat(leftAfterAccept(rebuilt.with(WheelPublicationInfo.Status.ALTERED)))
+            WheelToSdistStageResult.of(
+                WheelMatchLevel.DIFFERS, "", List.of(), List.of(), findings));
+    assertThat(getHintsAfterAcceptingAll(rebuildResult)).isEmpty();
+    assertThat(
+            getHintsAfterAcceptingAll(
+                rebuildResult.withPublicationStatus(WheelPublicationInfo.Status.ALTERED)))
         .contains("cannot accept tool 1.0", "install it again");
   }
 
   @ParameterizedTest
   @EnumSource(MismatchOrFailureCause.class)
-  void everyCauseHasAWayForward(MismatchOrFailureCause cause) {
+  void givesHintForEveryFailureThatCannotBeAccepted(MismatchOrFailureCause cause) {
     assertThat(
-            leftAfterAccept(
+            getHintsAfterAcceptingAll(
                 WheelVerificationResult.of(
                     WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of()))))
         .matches(
@@ -97,12 +103,14 @@ final class MustFixFailureHintsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(GitRepositoryCheckResult.Reason.class)
-  void soHasEveryObstacleOfARepository(GitRepositoryCheckResult.Reason reason) {
-    GitRepositoryCheckResult stopped = GitRepositoryCheckResult.stopped(reason, "");
-    assertThat(leftAfterAccept(TRACED.withSource(stopped.about(SDIST))))
-        .matches(stopped.isTemporary() ? ".*run again" : "");
-    assertThat(leftAfterAccept(TRACED.withSource(stopped)))
-        .contains(stopped.isTemporary() ? "run again" : "result = \"repository-");
+  @EnumSource(GitRepositoryCheckResult.ProblemReason.class)
+  void givesHintForEveryRepositoryCheckFailure(GitRepositoryCheckResult.ProblemReason reason) {
+    GitRepositoryCheckResult failedCheck = GitRepositoryCheckResult.ofEarlyFailure(reason, "");
+    assertThat(
+            getHintsAfterAcceptingAll(
+                PASSING_QUICK_CHECK.withCommitComparison(failedCheck.withComparedFile(SDIST))))
+        .matches(failedCheck.isTransientFailure() ? ".*run again" : "");
+    assertThat(getHintsAfterAcceptingAll(PASSING_QUICK_CHECK.withCommitComparison(failedCheck)))
+        .contains(failedCheck.isTransientFailure() ? "run again" : "result = \"repository-");
   }
 }

@@ -25,12 +25,12 @@ import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.junit.jupiter.api.Test;
 
 class QuickCheckTextReportTest {
-  private static WheelWithPolicyDecisions wheel(int number, String code) {
+  private static WheelWithPolicyDecisions createWheelWithAddedCode(int number, String code) {
     VerificationFinding finding =
         VerificationFinding.of(FindingType.ADDED_FILE, "old.py")
-            .showing(
+            .withExcerpt(
                 Optional.of(new FileTextExcerpt(List.of(code, "", "b", "c", "last()"), false)));
-    return VerificationReportFixture.POLICY.decide(
+    return VerificationReportFixture.DEFAULT_POLICY.evaluate(
         WheelVerificationResult.of(
             new DistributionFileId("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
             new QuickCheckResult(
@@ -41,7 +41,7 @@ class QuickCheckTextReportTest {
                 false)));
   }
 
-  private static String text(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
+  private static String formatReport(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
     List<String> lines = new ArrayList<>();
     new VerificationTextFormatter(lines::add, false, verbose)
         .print(VerificationReport.of(new VerificationRunResult(wheels, VerificationCoverage.NONE)));
@@ -49,10 +49,10 @@ class QuickCheckTextReportTest {
   }
 
   @Test
-  void sixtyEqualWheelsAppearOnce() {
+  void groupsWheelsWithIdenticalFindings() {
     List<WheelWithPolicyDecisions> wheels =
-        IntStream.range(0, 60).mapToObj(i -> wheel(i, "first()")).toList();
-    assertThat(text(wheels, false))
+        IntStream.range(0, 60).mapToObj(i -> createWheelWithAddedCode(i, "first()")).toList();
+    assertThat(formatReport(wheels, false))
         .containsSubsequence(
             "0 of 60 wheels traced",
             "60 unexplained",
@@ -62,41 +62,45 @@ class QuickCheckTextReportTest {
             "A rebuild may explain it")
         .containsOnlyOnce("first()")
         .doesNotContain("last()", "match", "unknown");
-    assertThat(text(wheels, true)).containsOnlyOnce("5 | last()");
+    assertThat(formatReport(wheels, true)).containsOnlyOnce("5 | last()");
   }
 
   @Test
-  void otherCodeHidesNeitherInAGroupNorBehindPadding() {
+  void showsCodeHiddenAfterLongWhitespace() {
     assertThat(
-            text(
-                List.of(wheel(0, "first()"), wheel(1, "first();" + " ".repeat(500) + "pay()")),
+            formatReport(
+                List.of(
+                    createWheelWithAddedCode(0, "first()"),
+                    createWheelWithAddedCode(1, "first();" + " ".repeat(500) + "pay()")),
                 false))
         .contains("first(); ... pay()");
   }
 
   @Test
-  void showsTheChangedLinesOfAWindowsFile() {
+  void showsOnlyChangedLinesOfCrlfFile() {
     List<ArchiveDifference> changes =
-        TextLineComparer.ignoringLineEnds(
+        TextLineComparer.compareIgnoringLineEndings(
             "a.py",
             "a\r\npay()\r\nc\r\nhide()\r\n".getBytes(UTF_8),
             "a\nb\nc\nd\n".getBytes(UTF_8));
     assertThat(
-            FindingExcerptFormatter.preview(
+            FindingExcerptFormatter.formatPreview(
                 new VerificationFinding(FindingType.CHANGED_FILE, "a.py", true, true, changes), 3))
         .containsExactly("   source | b", "published | pay()", "published | hide()");
   }
 
   @Test
-  void saysWhyATracedWheelFails() {
-    WheelVerificationResult traced =
-        wheel(0, "").result().with(new QuickCheckResult(List.of(), List.of(), false));
+  void explainsThatRequiredExactMatchNeedsRebuild() {
+    WheelVerificationResult passingQuickCheck =
+        createWheelWithAddedCode(0, "")
+            .result()
+            .withWheelComparison(new QuickCheckResult(List.of(), List.of(), false));
     assertThat(
-            text(
+            formatReport(
                 VerificationPolicy.of(
                         Optional.of(VerificationResultLabel.MATCH), VerificationConfig.NONE)
-                    .decide(List.of(traced), VerificationCoverage.NONE)
-                    .entries(),
+                    .evaluate(List.of(passingQuickCheck), VerificationCoverage.NONE)
+                    .evaluatedWheels(),
                 false))
         .contains("only a rebuild can give");
   }

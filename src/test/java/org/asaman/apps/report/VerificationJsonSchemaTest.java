@@ -28,12 +28,13 @@ class VerificationJsonSchemaTest {
       JsonMapper.shared().readTree(Path.of("docs/static/verify-1.schema.json"));
 
   @Test
-  void describesEveryFieldOfAWheel() {
-    compare(VerificationJsonFormatter.DecidedJson.class, schema.at("/definitions/wheel"));
+  void describesEveryWheelFieldInJsonSchema() {
+    assertSchemaMatchesType(
+        VerificationJsonFormatter.WheelEntryJson.class, schema.at("/definitions/wheel"));
   }
 
   @Test
-  void describesEveryFieldOfTheReport() {
+  void describesEveryReportFieldInJsonSchema() {
     VerificationCoverage coverage =
         new VerificationCoverage(
             Optional.empty(),
@@ -46,54 +47,57 @@ class VerificationJsonSchemaTest {
     JsonNode report =
         JsonMapper.shared()
             .readTree(
-                VerificationJsonFormatter.of(
+                VerificationJsonFormatter.format(
                     "asaman",
                     VerificationReport.of(new VerificationRunResult(List.of(), coverage))));
     assertThat(schema.path("properties").propertyNames())
         .containsExactlyInAnyOrderElementsOf(report.propertyNames());
-    compare(VerificationJsonFormatter.GroupJson.class, schema.at("/properties/failures/items"));
-    compare(SettingsLoosenedSinceBaseline.class, schema.at("/properties/since"));
-    compare(VerificationCoverage.LeftOut.class, schema.at("/properties/left-out/items"));
+    assertSchemaMatchesType(
+        VerificationJsonFormatter.FailureGroupJson.class, schema.at("/properties/failures/items"));
+    assertSchemaMatchesType(SettingsLoosenedSinceBaseline.class, schema.at("/properties/since"));
+    assertSchemaMatchesType(
+        VerificationCoverage.SkippedItem.class, schema.at("/properties/left-out/items"));
   }
 
-  private void compare(Type type, JsonNode described) {
-    if (described.has("$ref")) {
-      compare(type, schema.at(described.path("$ref").asString().substring(1)));
-    } else if (type instanceof ParameterizedType generic) {
-      compare(
-          generic.getActualTypeArguments()[0],
-          generic.getRawType() == List.class ? described.path("items") : described);
-    } else if (type instanceof Class<?> kind
-        && kind.isRecord()
-        && kind != LoosenedVerificationSetting.Kind.class) {
-      Map<String, Type> fields = fields(kind);
-      assertThat(described.path("properties").propertyNames())
-          .as("%s", kind)
+  private void assertSchemaMatchesType(Type type, JsonNode schemaNode) {
+    if (schemaNode.has("$ref")) {
+      assertSchemaMatchesType(type, schema.at(schemaNode.path("$ref").asString().substring(1)));
+    } else if (type instanceof ParameterizedType genericType) {
+      assertSchemaMatchesType(
+          genericType.getActualTypeArguments()[0],
+          genericType.getRawType() == List.class ? schemaNode.path("items") : schemaNode);
+    } else if (type instanceof Class<?> recordClass
+        && recordClass.isRecord()
+        && recordClass != LoosenedVerificationSetting.Kind.class) {
+      Map<String, Type> fields = collectJsonFields(recordClass);
+      assertThat(schemaNode.path("properties").propertyNames())
+          .as("%s", recordClass)
           .containsExactlyInAnyOrderElementsOf(fields.keySet());
-      fields.forEach((name, inner) -> {
-        assertThat(described.path("properties").path(name).path("description").asString(""))
+      fields.forEach((name, fieldType) -> {
+        assertThat(schemaNode.path("properties").path(name).path("description").asString(""))
             .as(name)
             .isNotEmpty();
-        compare(inner, described.path("properties").path(name));
+        assertSchemaMatchesType(fieldType, schemaNode.path("properties").path(name));
       });
-    } else if (type instanceof Class<?> kind
-        && kind.isEnum()
-        && kind != VerificationResultLabel.class
-        && described.has("enum")) {
-      assertThat(described.path("enum").valueStream().map(JsonNode::asString))
+    } else if (type instanceof Class<?> enumClass
+        && enumClass.isEnum()
+        && enumClass != VerificationResultLabel.class
+        && schemaNode.has("enum")) {
+      assertThat(schemaNode.path("enum").valueStream().map(JsonNode::asString))
           .containsExactlyInAnyOrderElementsOf(
-              Stream.of(kind.getEnumConstants()).map(Object::toString).toList());
+              Stream.of(enumClass.getEnumConstants()).map(Object::toString).toList());
     }
   }
 
-  private static Map<String, Type> fields(Class<?> kind) {
+  private static Map<String, Type> collectJsonFields(Class<?> recordClass) {
     Map<String, Type> fields = new HashMap<>();
-    for (RecordComponent field : kind.getRecordComponents()) {
-      JsonProperty named = field.getAccessor().getAnnotation(JsonProperty.class);
+    for (RecordComponent field : recordClass.getRecordComponents()) {
+      JsonProperty annotation = field.getAccessor().getAnnotation(JsonProperty.class);
       if (field.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
-        fields.putAll(fields(field.getType()));
+        fields.putAll(collectJsonFields(field.getType()));
       } else {
-        fields.put(named == null ? field.getName() : named.value(), field.getGenericType());
+        fields.put(
+            annotation == null ? field.getName() : annotation.value(), field.getGenericType());
       }
     }
     return fields;

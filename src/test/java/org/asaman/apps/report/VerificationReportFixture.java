@@ -14,25 +14,26 @@ import org.asaman.proof.policy.VerificationPolicy;
 
 /// Results and reports for tests, decided by the default policy.
 final class VerificationReportFixture {
-  static final VerificationPolicy POLICY =
+  static final VerificationPolicy DEFAULT_POLICY =
       VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
 
   private VerificationReportFixture() {}
 
-  static WheelVerificationResult differing(String name, List<VerificationFinding> findings) {
-    List<VerificationFinding> sorted =
+  static WheelVerificationResult createMismatchResult(
+      String name, List<VerificationFinding> findings) {
+    List<VerificationFinding> sortedFindings =
         findings.stream().sorted(VerificationFinding.WORST_FIRST).toList();
     return WheelVerificationResult.of(
         new DistributionFileId(name, "1", "", ""),
         WheelToSdistStageResult.of(
             WheelMatchLevel.DIFFERS,
-            ResultAndFindingFormatter.worst(sorted),
+            ResultAndFindingFormatter.summarizeWorstFinding(sortedFindings),
             List.of(),
             List.of(),
-            sorted));
+            sortedFindings));
   }
 
-  static VerificationReport of(List<WheelVerificationResult> wheels) {
-    return VerificationReport.of(POLICY.decide(wheels, VerificationCoverage.NONE));
+  static VerificationReport createReport(List<WheelVerificationResult> wheels) {
+    return VerificationReport.of(DEFAULT_POLICY.evaluate(wheels, VerificationCoverage.NONE));
   }
 }

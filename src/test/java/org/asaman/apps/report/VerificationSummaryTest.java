@@ -23,56 +23,56 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 final class VerificationSummaryTest {
-  private static String total(String required, WheelMatchLevel... results) {
+  private static String formatSummaryLine(String requiredLevel, WheelMatchLevel... matchLevels) {
     List<WheelVerificationResult> wheels =
-        Stream.of(results)
-            .map(result ->
+        Stream.of(matchLevels)
+            .map(matchLevel ->
                 WheelVerificationResult.of(
                     new DistributionFileId("a", "1", "a-1-py3-none-any.whl", "hash"),
-                    WheelToSdistStageResult.of(result, "")))
+                    WheelToSdistStageResult.of(matchLevel, "")))
             .toList();
     return VerificationReport.of(
-            new VerificationPolicy(WheelMatchLevel.of(required), VerificationConfig.NONE)
-                .decide(wheels, VerificationCoverage.NONE))
+            new VerificationPolicy(WheelMatchLevel.parse(requiredLevel), VerificationConfig.NONE)
+                .evaluate(wheels, VerificationCoverage.NONE))
         .summary()
         .getFirst();
   }
 
   @Test
-  void saysThatWeakerResultsPassOnlyIfAllDo() {
-    assertThat(total("compiled", WheelMatchLevel.EQUIVALENT))
+  void printsPassOnlyWhenAllWheelsMeetRequiredMatchLevel() {
+    assertThat(formatSummaryLine("compiled", WheelMatchLevel.EQUIVALENT))
         .isEqualTo("1 of 1 wheel passes the comparison with a rebuild: 1 equivalent");
-    assertThat(total("compiled", WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED))
+    assertThat(formatSummaryLine("compiled", WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED))
         .isEqualTo("2 of 2 wheels pass the comparison with a rebuild: 1 matches, 1 repacked");
-    assertThat(total("match", WheelMatchLevel.EQUIVALENT))
+    assertThat(formatSummaryLine("match", WheelMatchLevel.EQUIVALENT))
         .isEqualTo("0 of 1 wheel matches its source distribution; 1 equivalent");
-    assertThat(total("compiled", WheelMatchLevel.REPACKED, WheelMatchLevel.DIFFERS))
+    assertThat(formatSummaryLine("compiled", WheelMatchLevel.REPACKED, WheelMatchLevel.DIFFERS))
         .doesNotContain("pass");
   }
 
   @Test
-  void allFormatsCountTheSameWheels(@TempDir Path folder) {
+  void reportsSameWheelCountInEveryFormat(@TempDir Path tempDir) {
     VerificationReport report =
-        VerificationReportFixture.of(
+        VerificationReportFixture.createReport(
             List.of(
-                VerificationReportFixture.differing(
+                VerificationReportFixture.createMismatchResult(
                     "a", List.of(VerificationFinding.of(FindingType.ADDED_FILE, "a.py"))),
                 new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
-                    .resultOf(Release.parse("b==1"), List.of()),
+                    .toVerificationResult(Release.parse("b==1"), List.of()),
                 WheelVerificationResult.unknown(
                     new DistributionFileId("c", "1", "c-1.tar.gz", ""), "is missing"),
                 WheelVerificationResult.of(
-                    DistributionFileId.named(".venv"),
+                    DistributionFileId.ofName(".venv"),
                     WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "has strays"))));
-    List<String> text = new ArrayList<>();
-    new VerificationTextFormatter(text::add, false, false).print(report);
-    String json = VerificationJsonFormatter.of("asaman 1", report);
+    List<String> textLines = new ArrayList<>();
+    new VerificationTextFormatter(textLines::add, false, false).print(report);
+    String json = VerificationJsonFormatter.format("asaman 1", report);
     assertThat(
             List.of(
-                text.getFirst(),
+                textLines.getFirst(),
                 json,
-                VerificationMarkdownFormatter.of(report),
-                VerificationSarifFormatter.of("asaman 1", report, folder)))
+                VerificationMarkdownFormatter.format(report),
+                VerificationSarifFormatter.format("asaman 1", report, tempDir)))
         .allSatisfy(output ->
             assertThat(output).contains("0 of 1 wheel matches its source distribution; 1 differs"));
     assertThat(JsonMapper.shared().readTree(json).get("counts"))

@@ -24,84 +24,94 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class GitRepositoryCheckResultStoreTest {
   private static final String SHA256 = "%064x".formatted(1);
-  private static final Optional<GitRepositoryCheckResult.Source> SOURCE =
+  private static final Optional<GitRepositoryCheckResult.SourceRevision> SOURCE =
       Optional.of(
-          new GitRepositoryCheckResult.Source(
+          new GitRepositoryCheckResult.SourceRevision(
               "https://code.test/tool",
-              GitRepositoryCheckResult.ClaimedBy.METADATA,
+              GitRepositoryCheckResult.RepositoryUrlSource.METADATA,
               Optional.of("a".repeat(40)),
               Optional.empty(),
               Optional.of("main"),
               ""));
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private static Collection<String> objections(WheelVerificationDatabase wheels, boolean required) {
-    WheelVerificationRow known = wheels.of("tool").getFirst();
+  private static Collection<String> findRejectionReasons(
+      WheelVerificationDatabase database, boolean isRepositoryRequired) {
+    WheelVerificationRow row = database.findByProject("tool").getFirst();
     DistributionFile file =
         new DistributionFile(
             "tool-1.0-py3-none-any.whl",
-            known.isSource() ? WheelVerificationDatabase.Built.PLACE : URI.create("file:/tool"),
+            row.isSdist()
+                ? WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL
+                : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
     return new UnverifiedDistributionFinder(
             new VerificationPolicy(
                 WheelMatchLevel.MATCH,
                 VerificationConfig.NONE.withFlagIf(
-                    BooleanVerificationSetting.REPOSITORY, required)),
+                    BooleanVerificationSetting.REPOSITORY, isRepositoryRequired)),
             _ -> Optional.empty())
-        .objections(
+        .findUnverifiedReasons(
             new IndexProjectPage(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
-            Map.of(SHA256, known))
+            Map.of(SHA256, row))
         .values();
   }
 
-  private static void finish(
-      WheelVerificationDatabase wheels, Optional<GitRepositoryCheckResult> outcome) {
-    WheelVerificationRow wheel = wheels.take("a").orElseThrow();
-    wheels.repositories().keep(wheel, "a", outcome);
-    wheels.done(wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
+  private static void completeNextJob(
+      WheelVerificationDatabase database, Optional<GitRepositoryCheckResult> outcome) {
+    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    database.repositoryResultStore().saveResult(wheel, "a", outcome);
+    database.saveResult(
+        wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"tool-1.0-py3-none-any.whl", "tool-1.0.tar.gz"})
-  void aMatchIsNotEnoughOnceTheRepositoryIsRequired(String filename) {
-    try (WheelVerificationDatabase wheels =
-        WheelVerificationDatabase.open(folder.resolve("asaman.db").toString())) {
-      wheels.ask(SHA256, "tool", "1.0", filename, 1);
-      finish(wheels, Optional.empty());
-      assertThat(objections(wheels, true)).singleElement().asString().contains("not verified yet");
+  void withholdsWheelUntilRequiredRepositoryCheckPasses(String filename) {
+    try (WheelVerificationDatabase database =
+        WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString())) {
+      database.enqueue(SHA256, "tool", "1.0", filename, 1);
+      completeNextJob(database, Optional.empty());
+      assertThat(findRejectionReasons(database, true))
+          .singleElement()
+          .asString()
+          .contains("not verified yet");
 
-      wheels.repositories().queueUnchecked();
-      finish(
-          wheels,
+      database.repositoryResultStore().queueUnchecked();
+      completeNextJob(
+          database,
           Optional.of(
               new GitRepositoryCheckResult(
                   SOURCE,
                   List.of(
-                      new GitRepositoryCheckResult.Obstacle(
-                          GitRepositoryCheckResult.Reason.NOT_ON_BRANCH, "")),
+                      new GitRepositoryCheckResult.RepositoryProblem(
+                          GitRepositoryCheckResult.ProblemReason.NOT_ON_BRANCH, "")),
                   List.of(),
                   List.of(),
                   Optional.empty())));
-      assertThat(objections(wheels, true))
+      assertThat(findRejectionReasons(database, true))
           .containsExactly("repository-differs: the commit is on no branch");
-      assertThat(objections(wheels, false)).isEmpty();
-      assertThat(wheels.requested().withoutMatch()).hasSize(1);
-      assertThat(ProjectVerificationStatus.of("tool", wheels.of("tool")).isGood()).isFalse();
+      assertThat(findRejectionReasons(database, false)).isEmpty();
+      assertThat(database.requestedWheelQueries().findNonMatching()).hasSize(1);
+      assertThat(
+              ProjectVerificationStatus.of("tool", database.findByProject("tool"))
+                  .newestReleaseMatches())
+          .isFalse();
 
-      assertThat(wheels.again(SHA256)).isTrue();
-      finish(
-          wheels,
+      assertThat(database.requeueIfFinished(SHA256)).isTrue();
+      completeNextJob(
+          database,
           Optional.of(
               new GitRepositoryCheckResult(
                   SOURCE, List.of(), List.of(), List.of(), Optional.empty())));
-      wheels.repositories().queueUnchecked();
-      assertThat(wheels.waiting()).isZero();
-      assertThat(objections(wheels, true)).isEmpty();
-      assertThat(wheels.requested().withoutMatch()).isEmpty();
+      database.repositoryResultStore().queueUnchecked();
+      assertThat(database.countPending()).isZero();
+      assertThat(findRejectionReasons(database, true)).isEmpty();
+      assertThat(database.requestedWheelQueries().findNonMatching()).isEmpty();
 
-      wheels.repositories().retry(wheels.of("tool").getFirst());
-      assertThat(wheels.waiting()).isOne();
-      assertThat(wheels.take("a")).isEmpty();
+      database.repositoryResultStore().scheduleRetry(database.findByProject("tool").getFirst());
+      assertThat(database.countPending()).isOne();
+      assertThat(database.claimNext("a")).isEmpty();
     }
   }
 }

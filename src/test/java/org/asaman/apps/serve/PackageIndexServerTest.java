@@ -58,32 +58,32 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// The index as clients see it. What builds would find out is stated by the tests.
 final class PackageIndexServerTest {
-  private static final String GOOD = "tool-1.0-py3-none-any.whl";
-  private static final String BAD = "tool-2.0-py3-none-any.whl";
+  private static final String CLEAN_WHEEL = "tool-1.0-py3-none-any.whl";
+  private static final String TAMPERED_WHEEL = "tool-2.0-py3-none-any.whl";
   private static final String SDIST = "tool-3.0.tar.gz";
   private static final byte[] CONTENT = "0123456789".getBytes(StandardCharsets.US_ASCII);
 
-  @TempDir Path folder;
-  private final FakeIndex behind = new FakeIndex();
+  @TempDir Path tempDir;
+  private final FakeIndex upstreamIndex = new FakeIndex();
   private final HttpClient client = HttpClient.newHttpClient();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private WheelVerificationDatabase wheels;
+  private WheelVerificationDatabase database;
   private PackageIndexServer server;
   private volatile Instant now = Instant.now();
 
   /// Says of a wheel what its own name says.
-  private record Stated(PackageIndexClient index) implements ServerJobExecutor {
+  private record FakeJobExecutor(PackageIndexClient index) implements ServerJobExecutor {
     @Override
-    public Version python() {
+    public Version pythonVersion() {
       return Version.parse("3.11");
     }
 
     @Override
-    public List<DistributionFile> choose(DependencyToVerify listed) {
-      ProjectName name = listed.release().name();
+    public List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency) {
+      ProjectName name = dependency.release().name();
       return index.findProject(name).stream()
           .flatMap(project -> project.files().stream())
-          .filter(file -> file.version(name).equals(Optional.of(listed.release().version())))
+          .filter(file -> file.version(name).equals(Optional.of(dependency.release().version())))
           .limit(1)
           .toList();
     }
@@ -91,8 +91,8 @@ final class PackageIndexServerTest {
     @Override
     public WheelVerificationResult verify(WheelVerificationRow wheel) {
       if (wheel.project().equals("foreign")) {
-        return WheelVerificationResult.unknown(wheel.artifact(), "is for another system")
-            .withScreening(
+        return WheelVerificationResult.unknown(wheel.fileId(), "is for another system")
+            .withQuickCheck(
                 Optional.of(
                     new QuickCheckResult(
                         wheel.version().equals("1.0")
@@ -105,42 +105,46 @@ final class PackageIndexServerTest {
                                 "fast.pyd", WheelMemberSource.Kind.MACHINE_CODE, Optional.empty())),
                         false)));
       }
-      boolean bad = wheel.filename().equals(BAD);
+      boolean isTampered = wheel.filename().equals(TAMPERED_WHEEL);
       return WheelVerificationResult.of(
-          wheel.artifact(),
+          wheel.fileId(),
           WheelToSdistStageResult.of(
-              bad ? WheelMatchLevel.DIFFERS : WheelMatchLevel.MATCH,
-              bad ? "installs <b>more</b>" : ""));
+              isTampered ? WheelMatchLevel.DIFFERS : WheelMatchLevel.MATCH,
+              isTampered ? "installs <b>more</b>" : ""));
     }
 
     @Override
-    public Path build(WheelVerificationRow source, Path folder) {
+    public Path build(WheelVerificationRow source, Path outputDir) {
       try {
-        return Files.write(folder.resolve("tool-3.0-py3-none-any.whl"), CONTENT);
+        return Files.write(outputDir.resolve("tool-3.0-py3-none-any.whl"), CONTENT);
       } catch (IOException e) {
         throw new java.io.UncheckedIOException(e);
       }
     }
   }
 
-  private void start(UnverifiedWheelServingPolicy policy) {
-    behind.add("tool", GOOD, CONTENT, Map.of("upload-time", "2024-03-01T00:00:00Z"));
-    behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
-    behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
+  private void startServer(UnverifiedWheelServingPolicy policy) {
+    upstreamIndex.add("tool", CLEAN_WHEEL, CONTENT, Map.of("upload-time", "2024-03-01T00:00:00Z"));
+    upstreamIndex.add("tool", TAMPERED_WHEEL, "other".getBytes(StandardCharsets.US_ASCII));
+    upstreamIndex.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(behind.index()), Map.of());
-    wheels = WheelVerificationDatabase.open(folder.resolve("asaman.db").toString());
+            IndexOptionsFixture.DEFAULT,
+            () -> IndexConfiguration.of(upstreamIndex.index()),
+            Map.of());
+    database = WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString());
     server =
         new PackageIndexServer(
-            new PackageIndexServer.Place("127.0.0.1", 0, Optional.empty(), Optional.empty()),
-            new PackageIndexServer.Rules(policy, WheelMatchLevel.COMPILED, VerificationConfig.NONE),
-            new PackageIndexServer.Parts(
-                wheels,
-                new Stated(index),
+            new PackageIndexServer.ListenOptions(
+                "127.0.0.1", 0, Optional.empty(), Optional.empty()),
+            new PackageIndexServer.PolicyOptions(
+                policy, WheelMatchLevel.COMPILED, VerificationConfig.NONE),
+            new PackageIndexServer.Dependencies(
+                database,
+                new FakeJobExecutor(index),
                 index,
-                DiskCacheStore.open(folder.resolve("store")),
-                folder.resolve("evidence"),
+                DiskCacheStore.open(tempDir.resolve("store")),
+                tempDir.resolve("evidence"),
                 "asaman 1",
                 2,
                 () -> now,
@@ -148,11 +152,11 @@ final class PackageIndexServerTest {
   }
 
   /// Has all three releases verified.
-  private void verified() throws Exception {
+  private void verifyAllReleases() throws Exception {
     for (String version : List.of("1.0", "2.0", "3.0")) {
-      List<String> asked =
-          server.ask(org.asaman.formats.requirements.Requirement.parse("tool==" + version), 1);
-      for (int i = 0; i < 600 && wheels.isWaiting(asked.getFirst()); i++) {
+      List<String> queuedHashes =
+          server.enqueue(org.asaman.formats.requirements.Requirement.parse("tool==" + version), 1);
+      for (int i = 0; i < 600 && database.isRunningOrDue(queuedHashes.getFirst()); i++) {
         Thread.sleep(50);
       }
     }
@@ -160,14 +164,14 @@ final class PackageIndexServerTest {
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     server.close();
-    wheels.close();
-    behind.close();
+    database.close();
+    upstreamIndex.close();
     client.close();
   }
 
-  private HttpRequest.Builder request(String path) {
+  private HttpRequest.Builder newRequest(String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path));
   }
 
@@ -176,49 +180,53 @@ final class PackageIndexServerTest {
   }
 
   private HttpResponse<byte[]> get(String path, String... headers) throws Exception {
-    return send(headers.length == 0 ? request(path) : request(path).headers(headers));
+    return send(headers.length == 0 ? newRequest(path) : newRequest(path).headers(headers));
   }
 
-  private static String text(HttpResponse<byte[]> answer) {
-    return new String(answer.body(), StandardCharsets.UTF_8);
+  private static String readBody(HttpResponse<byte[]> response) {
+    return new String(response.body(), StandardCharsets.UTF_8);
   }
 
-  private JsonNode page() throws Exception {
+  private JsonNode fetchProjectPage() throws Exception {
     return JsonMapper.shared()
         .readTree(get("/simple/tool/", "Accept", "application/vnd.pypi.simple.v1+json").body());
   }
 
-  private SortedMap<String, String> yanked() throws Exception {
-    SortedMap<String, String> yanked = new TreeMap<>();
-    page()
+  private SortedMap<String, String> fetchYankReasons() throws Exception {
+    SortedMap<String, String> reasonsByFileName = new TreeMap<>();
+    fetchProjectPage()
         .path("files")
-        .forEach(
-            file -> yanked.put(file.path("filename").asString(), file.path("yanked").asString("")));
-    return yanked;
+        .forEach(file ->
+            reasonsByFileName.put(
+                file.path("filename").asString(), file.path("yanked").asString("")));
+    return reasonsByFileName;
   }
 
   @Test
-  void passesOnWhatTheIndexHas() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    JsonNode file = page().path("files").path(0);
-    assertThat(file.path("filename").asString()).isEqualTo(GOOD);
+  void proxiesPagesAndFilesFromUpstreamIndex() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    JsonNode file = fetchProjectPage().path("files").path(0);
+    assertThat(file.path("filename").asString()).isEqualTo(CLEAN_WHEEL);
     assertThat(file.at("/hashes/sha256").asString()).isEqualTo(Digest.of(CONTENT).hash());
     assertThat(file.path("upload-time").asString()).isEqualTo("2024-03-01T00:00:00Z");
-    assertThat(page().at("/meta/api-version").asString()).isEqualTo("1.4");
-    assertThat(page().path("versions").valueStream().map(JsonNode::asString))
+    assertThat(fetchProjectPage().at("/meta/api-version").asString()).isEqualTo("1.4");
+    assertThat(fetchProjectPage().path("versions").valueStream().map(JsonNode::asString))
         .containsExactly("1.0", "2.0", "3.0");
-    for (int time = 0; time < 2; time++) { // the second one comes from the store
-      assertThat(get("/files/tool/" + GOOD).body()).isEqualTo(CONTENT);
+    for (int attempt = 0; attempt < 2; attempt++) { // the second one comes from the store
+      assertThat(get("/files/tool/" + CLEAN_WHEEL).body()).isEqualTo(CONTENT);
     }
-    assertThat(behind.requests().stream().filter(one -> one.path().endsWith(GOOD))).hasSize(1);
+    assertThat(
+            upstreamIndex.requests().stream()
+                .filter(request -> request.path().endsWith(CLEAN_WHEEL)))
+        .hasSize(1);
   }
 
   @Test
-  void sendsOnlyWhatIsNew() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    for (String path : List.of("/simple/tool/", "/files/tool/" + GOOD)) {
-      String tag = get(path).headers().firstValue("ETag").orElseThrow();
-      assertThat(get(path, "If-None-Match", tag).statusCode()).isEqualTo(304);
+  void returns304WhenEtagMatches() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    for (String path : List.of("/simple/tool/", "/files/tool/" + CLEAN_WHEEL)) {
+      String etag = get(path).headers().firstValue("ETag").orElseThrow();
+      assertThat(get(path, "If-None-Match", etag).statusCode()).isEqualTo(304);
       assertThat(get(path, "If-None-Match", "\"x\"").statusCode()).isEqualTo(200);
     }
   }
@@ -226,53 +234,54 @@ final class PackageIndexServerTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"bytes=2-4 | 234", "bytes=7- | 789", "bytes=-2 | 89", "bytes=5-99 | 56789"})
-  void sendsAPartOfAFile(String rangeAndPart) throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    var _ = get("/files/tool/" + GOOD);
+  void supportsHttpRangeRequests(String rangeAndPart) throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    var _ = get("/files/tool/" + CLEAN_WHEEL);
     String[] parts = rangeAndPart.split(" \\| ");
-    HttpResponse<byte[]> answer = get("/files/tool/" + GOOD, "Range", parts[0]);
-    assertThat(answer.statusCode()).isEqualTo(206);
-    assertThat(text(answer)).isEqualTo(parts[1]);
-    assertThat(get("/files/tool/" + GOOD, "Range", "bytes=10-").statusCode()).isEqualTo(416);
+    HttpResponse<byte[]> response = get("/files/tool/" + CLEAN_WHEEL, "Range", parts[0]);
+    assertThat(response.statusCode()).isEqualTo(206);
+    assertThat(readBody(response)).isEqualTo(parts[1]);
+    assertThat(get("/files/tool/" + CLEAN_WHEEL, "Range", "bytes=10-").statusCode()).isEqualTo(416);
   }
 
   @Test
-  void warnServesEverythingAndSaysSo() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    verified();
-    assertThat(yanked().values()).containsOnly("false");
-    assertThat(get("/files/tool/" + BAD).statusCode()).isEqualTo(200);
-    assertThat(log).anySatisfy(line -> assertThat(line).contains("unproven", BAD, "installs"));
-    assertThat(text(get("/"))).contains("installs &lt;b&gt;more").doesNotContain("<b>more");
+  void servesAndLogsTamperedWheelInWarnMode() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    verifyAllReleases();
+    assertThat(fetchYankReasons().values()).containsOnly("false");
+    assertThat(get("/files/tool/" + TAMPERED_WHEEL).statusCode()).isEqualTo(200);
+    assertThat(log)
+        .anySatisfy(line -> assertThat(line).contains("unproven", TAMPERED_WHEEL, "installs"));
+    assertThat(readBody(get("/"))).contains("installs &lt;b&gt;more").doesNotContain("<b>more");
   }
 
   @Test
-  void avoidYanksWhatIsNotProvenWithAReasonAndALink() throws Exception {
-    start(UnverifiedWheelServingPolicy.AVOID);
-    assertThat(yanked().get(GOOD)).startsWith("not verified yet");
-    verified();
-    assertThat(yanked())
-        .containsEntry(GOOD, "false")
+  void marksUnverifiedWheelsAsYankedInAvoidMode() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.AVOID);
+    assertThat(fetchYankReasons().get(CLEAN_WHEEL)).startsWith("not verified yet");
+    verifyAllReleases();
+    assertThat(fetchYankReasons())
+        .containsEntry(CLEAN_WHEEL, "false")
         .containsEntry(
-            BAD,
+            TAMPERED_WHEEL,
             "differs: installs <b>more</b> (http://127.0.0.1:" + server.port() + "/project/tool)");
   }
 
   @Test
-  void strictRefusesWithTheReasonInTheStatusLine() throws Exception {
-    start(UnverifiedWheelServingPolicy.STRICT);
-    verified();
-    assertThat(get("/files/tool/" + GOOD).statusCode()).isEqualTo(200);
-    HttpResponse<byte[]> refused = get("/files/tool/" + BAD);
-    assertThat(refused.statusCode()).isEqualTo(403);
-    assertThat(text(refused)).startsWith("differs: installs");
+  void returns403WithReasonForTamperedWheelInStrictMode() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.STRICT);
+    verifyAllReleases();
+    assertThat(get("/files/tool/" + CLEAN_WHEEL).statusCode()).isEqualTo(200);
+    HttpResponse<byte[]> forbiddenResponse = get("/files/tool/" + TAMPERED_WHEEL);
+    assertThat(forbiddenResponse.statusCode()).isEqualTo(403);
+    assertThat(readBody(forbiddenResponse)).startsWith("differs: installs");
     try (java.net.Socket socket = new java.net.Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(20_000);
       socket
           .getOutputStream()
           .write(
               ("GET /files/tool/"
-                      + BAD
+                      + TAMPERED_WHEEL
                       + " HTTP/1.1\r\nHost: localhost:8080\r\nConnection: close\r\n\r\n")
                   .getBytes(StandardCharsets.US_ASCII));
       assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -281,44 +290,44 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void offersABuiltWheelOnlyWhereTheIndexHasNone() throws Exception {
-    start(UnverifiedWheelServingPolicy.STRICT);
-    verified();
-    String built = "tool-3.0-py3-none-any.whl";
-    JsonNode listed = page().path("files").path(3);
-    assertThat(listed.path("filename").asString()).isEqualTo(built);
-    assertThat(listed.path("requires-python").asString()).isEqualTo(">=3.8");
-    assertThat(get("/files/tool/" + built).body()).isEqualTo(CONTENT);
-    assertThat(wheels.queue(9)).isEmpty();
+  void servesLocallyBuiltWheelForSdistOnlyRelease() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.STRICT);
+    verifyAllReleases();
+    String builtWheelName = "tool-3.0-py3-none-any.whl";
+    JsonNode fileEntry = fetchProjectPage().path("files").path(3);
+    assertThat(fileEntry.path("filename").asString()).isEqualTo(builtWheelName);
+    assertThat(fileEntry.path("requires-python").asString()).isEqualTo(">=3.8");
+    assertThat(get("/files/tool/" + builtWheelName).body()).isEqualTo(CONTENT);
+    assertThat(database.findPending(9)).isEmpty();
   }
 
   @Test
-  void headHasNoBodyThatWouldBeTakenForTheNextAnswer() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    for (String path : List.of("/simple/tool/", "/files/tool/" + GOOD, "/none")) {
-      HttpResponse<byte[]> head = send(request(path).HEAD());
+  void sendsNoBodyForHeadRequest() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    for (String path : List.of("/simple/tool/", "/files/tool/" + CLEAN_WHEEL, "/none")) {
+      HttpResponse<byte[]> head = send(newRequest(path).HEAD());
       assertThat(head.body()).isEmpty();
       assertThat(get(path).statusCode()).isEqualTo(head.statusCode());
     }
   }
 
   @Test
-  void aFileThatTheIndexHasNoMoreIsNotSentAsAnything() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    behind.failing("/files/" + GOOD, new FakeIndex.Fault.Status(404, Map.of()));
-    HttpResponse<byte[]> answer = get("/files/tool/" + GOOD);
-    assertThat(answer.statusCode()).isEqualTo(502);
-    assertThat(text(answer)).contains("does not have it");
+  void returns502WhenUpstreamFileIsMissing() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    upstreamIndex.failing("/files/" + CLEAN_WHEEL, new FakeIndex.Fault.Status(404, Map.of()));
+    HttpResponse<byte[]> response = get("/files/tool/" + CLEAN_WHEEL);
+    assertThat(response.statusCode()).isEqualTo(502);
+    assertThat(readBody(response)).contains("does not have it");
   }
 
   @Test
-  void goesOnWhileTheIndexBehindIsDown() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
+  void servesCachedPageWhenUpstreamIndexFails() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
-    FakeIndex.Fault down = new FakeIndex.Fault.Status(403, Map.of());
-    behind.failing("/simple/tool/", down).failing("/simple/other/", down);
+    FakeIndex.Fault upstreamError = new FakeIndex.Fault.Status(403, Map.of());
+    upstreamIndex.failing("/simple/tool/", upstreamError).failing("/simple/other/", upstreamError);
     now = now.plusSeconds(3600);
-    assertThat(text(get("/simple/tool/"))).contains(GOOD, BAD);
+    assertThat(readBody(get("/simple/tool/"))).contains(CLEAN_WHEEL, TAMPERED_WHEEL);
     assertThat(get("/simple/other/").statusCode()).isEqualTo(502);
   }
 
@@ -337,17 +346,17 @@ final class PackageIndexServerTest {
         "/wheel/'%20or%201=1",
         "/badge/%3Cscript%3E.svg",
       })
-  void hostilePathsLeadNowhere(String path) throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    HttpResponse<byte[]> answer = get(path);
-    assertThat(text(answer)).doesNotContain("SQLite format", "<script>");
-    assertThat(answer.statusCode()).isIn(200, 400, 404);
+  void resistsPathTraversalAndInjectionInUrls(String path) throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    HttpResponse<byte[]> response = get(path);
+    assertThat(readBody(response)).doesNotContain("SQLite format", "<script>");
+    assertThat(response.statusCode()).isIn(200, 400, 404);
   }
 
   /// As a page does that has its name lead to this machine.
   @Test
-  void aForeignNameIsRefused() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
+  void returns421ForUnknownHostHeader() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
     try (java.net.Socket socket = new java.net.Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(20_000);
       socket
@@ -357,22 +366,23 @@ final class PackageIndexServerTest {
                   .getBytes(StandardCharsets.US_ASCII));
       assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
           .startsWith("HTTP/1.1 421 ")
-          .doesNotContain(GOOD);
+          .doesNotContain(CLEAN_WHEEL);
     }
   }
 
   @Test
-  void onlyTheTokenChangesTheQueue() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    wheels.setToken(Digest.ofUtf8("secret").hash());
+  void requiresBearerTokenToQueueRelease() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    database.setTokenHash(Digest.ofUtf8("secret").hash());
     HttpRequest.BodyPublisher body =
         HttpRequest.BodyPublishers.ofString("{\"release\": \"tool==2.0\"}");
-    assertThat(send(request("/api/queue").POST(body)).statusCode()).isEqualTo(401);
+    assertThat(send(newRequest("/api/queue").POST(body)).statusCode()).isEqualTo(401);
     assertThat(
-            send(request("/api/queue").header("Authorization", "Bearer x").POST(body)).statusCode())
+            send(newRequest("/api/queue").header("Authorization", "Bearer x").POST(body))
+                .statusCode())
         .isEqualTo(401);
     assertThat(
-            send(request("/api/queue").header("Authorization", "Bearer secret").POST(body))
+            send(newRequest("/api/queue").header("Authorization", "Bearer secret").POST(body))
                 .statusCode())
         .isEqualTo(202);
   }
@@ -380,24 +390,24 @@ final class PackageIndexServerTest {
   /// What has broken other servers: 2,000 versions with 150,000 files, many clients at once, and
   /// one that reads a large file very slowly.
   @Test
-  void manyClientsOfAHugeProjectAreServedBesideASlowOne() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    behind.add("wide", "wide-1.0-py3-none-any.whl", new byte[64 << 20]);
+  void servesHugeProjectConcurrentlyDespiteSlowClient() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    upstreamIndex.add("wide", "wide-1.0-py3-none-any.whl", new byte[64 << 20]);
     String files =
         IntStream.range(0, 150_000)
             .mapToObj(number -> "huge-1.%d-%d-py3-none-any.whl".formatted(number / 75, number % 75))
             .map(name ->
                 "{\"filename\":\"%1$s\",\"url\":\"/files/%1$s\",\"hashes\":{}}".formatted(name))
             .collect(Collectors.joining(","));
-    behind.page(
+    upstreamIndex.page(
         "/simple/huge/",
         "application/vnd.pypi.simple.v1+json",
         "{\"meta\":{\"api-version\":\"1.0\"},\"files\":[" + files + "]}");
-    HttpResponse<InputStream> slow =
+    HttpResponse<InputStream> slowDownload =
         client.send(
-            request("/files/wide/wide-1.0-py3-none-any.whl").build(),
+            newRequest("/files/wide/wide-1.0-py3-none-any.whl").build(),
             HttpResponse.BodyHandlers.ofInputStream());
-    try (InputStream body = slow.body();
+    try (InputStream body = slowDownload.body();
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       assertThat(body.read()).isZero();
       List<Callable<Integer>> requests =
@@ -418,50 +428,52 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void unknownProjectsAndFilesAreNotFound() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
+  void returns404ForUnknownProjectsAndFiles() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
     for (String path : new TreeSet<>(List.of("/simple/none/", "/files/tool/none.whl", "/x"))) {
       assertThat(get(path).statusCode()).isEqualTo(404);
     }
     assertThat(get("/simple/Tool").headers().firstValue("Location")).contains("/simple/tool/");
   }
 
-  private Document overviewWhenIdle() throws Exception {
-    for (int i = 0; i < 600 && wheels.waiting() > 0; i++) {
+  private Document fetchOverviewWhenIdle() throws Exception {
+    for (int i = 0; i < 600 && database.countPending() > 0; i++) {
       Thread.sleep(50);
     }
     now = now.plusSeconds(10);
-    return Jsoup.parse(text(get("/")));
+    return Jsoup.parse(readBody(get("/")));
   }
 
   @Test
-  void aNewerReleaseCountsOnceSomebodyInstallsIt() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
-    wheels.ask(Digest.ofUtf8("other").hash(), "tool", "2.0", BAD, 0);
-    var _ = get("/files/tool/" + GOOD);
-    Document before = overviewWhenIdle();
-    assertThat(before.select(".headline").text()).isEqualTo("1 of 1 wheel matches its source");
-    assertThat(before.select("#newer .of").eachText()).containsExactly("2.0", "3.0");
+  void countsReleaseOnOverviewPageOnlyAfterDownload() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    database.enqueue(Digest.ofUtf8("other").hash(), "tool", "2.0", TAMPERED_WHEEL, 0);
+    var _ = get("/files/tool/" + CLEAN_WHEEL);
+    Document pageBeforeDownload = fetchOverviewWhenIdle();
+    assertThat(pageBeforeDownload.select(".headline").text())
+        .isEqualTo("1 of 1 wheel matches its source");
+    assertThat(pageBeforeDownload.select("#newer .of").eachText()).containsExactly("2.0", "3.0");
 
-    var _ = get("/files/tool/" + BAD);
+    var _ = get("/files/tool/" + TAMPERED_WHEEL);
     var _ = get("/files/tool/tool-3.0-py3-none-any.whl");
-    Document after = overviewWhenIdle();
-    assertThat(after.select(".headline").text()).isEqualTo("1 of 2 wheels needs a look");
-    assertThat(after.select("#newer")).isEmpty();
+    Document pageAfterDownload = fetchOverviewWhenIdle();
+    assertThat(pageAfterDownload.select(".headline").text())
+        .isEqualTo("1 of 2 wheels needs a look");
+    assertThat(pageAfterDownload.select("#newer")).isEmpty();
   }
 
   @Test
-  void showsTheQuickResultOfWhatItCannotRebuild() throws Exception {
-    start(UnverifiedWheelServingPolicy.WARN);
+  void showsQuickCheckResultForWheelThatCannotBeRebuilt() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
     for (String version : List.of("1.0", "2.0")) {
-      wheels.ask(
+      database.enqueue(
           Digest.ofUtf8(version).hash(),
           "foreign",
           version,
           "foreign-" + version + "-py3-none-win_amd64.whl",
           5);
     }
-    Document page = overviewWhenIdle();
+    Document page = fetchOverviewWhenIdle();
     assertThat(page.select(".headline").text()).isEqualTo("1 of 2 wheels needs a look");
     assertThat(page.select("td.is").eachText()).containsOnly("unknown");
     assertThat(page.select("td.why").first().text()).contains("quick check: unexplained: extra.py");

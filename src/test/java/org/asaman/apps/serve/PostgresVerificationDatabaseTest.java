@@ -14,24 +14,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PostgresVerificationDatabaseTest extends WheelVerificationDatabaseTest {
-  private final AtomicInteger schemas = new AtomicInteger();
+  private final AtomicInteger schemaCounter = new AtomicInteger();
   private Postgres server;
 
   @BeforeAll
-  void start(@TempDir Path folder) {
-    server = new Postgres(folder);
+  void startPostgres(@TempDir Path tempDir) {
+    server = new Postgres(tempDir);
   }
 
   @AfterAll
-  void stop() {
+  void stopPostgres() {
     if (server != null) {
       server.close();
     }
   }
 
   @Override
-  String place() {
-    String schema = "test" + schemas.incrementAndGet();
+  String createDatabaseLocation() {
+    String schema = "test" + schemaCounter.incrementAndGet();
     try (Connection connection = DriverManager.getConnection(server.url());
         Statement statement = connection.createStatement()) {
       boolean _ = statement.execute("create schema " + schema);

@@ -17,7 +17,7 @@ final class SimpleIndexResponseBodyTest {
         "*/* | text/html; charset=utf-8",
         "application/vnd.pypi.simple.v1+html | application/vnd.pypi.simple.v1+html"
       })
-  void theFormIsTheOneThatIsWanted(String accept, String expected) {
-    assertThat(SimpleIndexResponseBody.type(accept)).isEqualTo(expected);
+  void selectsContentTypeFromAcceptHeader(String acceptHeader, String expected) {
+    assertThat(SimpleIndexResponseBody.negotiateContentType(acceptHeader)).isEqualTo(expected);
   }
 }

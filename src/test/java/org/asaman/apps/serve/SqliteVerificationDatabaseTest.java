@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SqliteVerificationDatabaseTest extends WheelVerificationDatabaseTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Override
-  String place() {
-    return folder.resolve("asaman.db").toString();
+  String createDatabaseLocation() {
+    return tempDir.resolve("asaman.db").toString();
   }
 
   @Test
-  void aDatabaseThatCannotBeOpenedIsAProblem() {
+  void throwsWhenDatabaseCannotBeOpened() {
     assertThatThrownBy(
-            () -> WheelVerificationDatabase.open(folder.resolve("no/such/folder.db").toString()))
+            () -> WheelVerificationDatabase.open(tempDir.resolve("no/such/folder.db").toString()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("the database cannot be opened");
   }

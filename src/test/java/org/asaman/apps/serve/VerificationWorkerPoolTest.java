@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VerificationWorkerPoolTest {
-  private static final ServerJobExecutor REFUSING =
+  private static final ServerJobExecutor FAILING_EXECUTOR =
       new ServerJobExecutor() {
         @Override
-        public Version python() {
+        public Version pythonVersion() {
           return Version.parse("3.11");
         }
 
         @Override
-        public List<DistributionFile> choose(DependencyToVerify listed) {
+        public List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency) {
           return List.of();
         }
 
@@ -33,28 +33,31 @@ final class VerificationWorkerPoolTest {
         }
 
         @Override
-        public Path build(WheelVerificationRow source, Path folder) {
+        public Path build(WheelVerificationRow source, Path outputDir) {
           throw new IllegalStateException();
         }
       };
 
   /// An index may list anything, and its users may ask for it.
   @Test
-  void aFileWhoseNameIsNoWheelsIsUnknownInTheEnd(@TempDir Path folder) throws Exception {
+  void recordsUnknownResultForInvalidWheelNameAfterRetries(@TempDir Path tempDir) throws Exception {
     String sha256 = "%064x".formatted(1);
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
-        WheelVerificationDatabase wheels =
-            WheelVerificationDatabase.open(folder.resolve("asaman.db").toString())) {
-      wheels.ask(sha256, "tool", "1.0", "tool-1.0-none.whl", 0);
+    try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"));
+        WheelVerificationDatabase database =
+            WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString())) {
+      database.enqueue(sha256, "tool", "1.0", "tool-1.0-none.whl", 0);
       for (int i = 0; i < 5; i++) {
-        wheels.later(wheels.take("earlier").orElseThrow(), "earlier", Duration.ZERO, "failed");
+        database.retryLater(
+            database.claimNext("earlier").orElseThrow(), "earlier", Duration.ZERO, "failed");
       }
       try (VerificationWorkerPool _ =
-          new VerificationWorkerPool(wheels, REFUSING, store, new ServerEventLogger(_ -> {}), 1)) {
-        for (int i = 0; i < 600 && wheels.isWaiting(sha256); i++) {
+          new VerificationWorkerPool(
+              database, FAILING_EXECUTOR, store, new ServerEventLogger(_ -> {}), 1)) {
+        for (int i = 0; i < 600 && database.isRunningOrDue(sha256); i++) {
           Thread.sleep(50);
         }
-        assertThat(wheels.of("tool").getFirst().result()).contains(WheelMatchLevel.UNKNOWN);
+        assertThat(database.findByProject("tool").getFirst().result())
+            .contains(WheelMatchLevel.UNKNOWN);
       }
     }
   }

@@ -26,116 +26,122 @@ import org.junit.jupiter.api.Test;
 
 /// The queue and the results, in SQLite and in PostgreSQL.
 abstract class WheelVerificationDatabaseTest {
-  private WheelVerificationDatabase wheels;
+  private WheelVerificationDatabase database;
 
   /// A place without any wheels.
-  abstract String place();
+  abstract String createDatabaseLocation();
 
   @BeforeEach
-  void open() {
-    wheels = WheelVerificationDatabase.open(place());
+  void setUp() {
+    database = WheelVerificationDatabase.open(createDatabaseLocation());
   }
 
   @AfterEach
-  void close() {
-    wheels.close();
+  void tearDown() {
+    database.close();
   }
 
-  private static String sha256(int number) {
+  private static String fakeSha256(int number) {
     return "%064x".formatted(number);
   }
 
-  private void ask(int number, int priority) {
-    wheels.ask(
-        sha256(number), "tool", "1." + number, "tool-1." + number + "-py3-none-any.whl", priority);
+  private void enqueueWheel(int number, int priority) {
+    database.enqueue(
+        fakeSha256(number),
+        "tool",
+        "1." + number,
+        "tool-1." + number + "-py3-none-any.whl",
+        priority);
   }
 
   @Test
-  void theMostUrgentComesFirstAndEachOnce() {
-    ask(1, 0);
-    ask(2, 5);
-    ask(1, 0);
-    ask(3, 1);
-    ask(3, 9);
-    assertThat(wheels.take("a")).map(WheelVerificationRow::version).contains("1.3");
-    assertThat(wheels.take("b")).map(WheelVerificationRow::version).contains("1.2");
-    assertThat(wheels.take("c")).map(WheelVerificationRow::version).contains("1.1");
-    assertThat(wheels.take("d")).isEmpty();
+  void dequeuesEachWheelOnceInPriorityOrder() {
+    enqueueWheel(1, 0);
+    enqueueWheel(2, 5);
+    enqueueWheel(1, 0);
+    enqueueWheel(3, 1);
+    enqueueWheel(3, 9);
+    assertThat(database.claimNext("a")).map(WheelVerificationRow::version).contains("1.3");
+    assertThat(database.claimNext("b")).map(WheelVerificationRow::version).contains("1.2");
+    assertThat(database.claimNext("c")).map(WheelVerificationRow::version).contains("1.1");
+    assertThat(database.claimNext("d")).isEmpty();
   }
 
   /// As when the connection breaks before the answer is there.
   @Test
-  void aWorkerThatHasNothingToDoGetsWhatItLost() {
-    ask(1, 0);
-    assertThat(wheels.take("a")).isPresent();
-    wheels.alive("a");
-    assertThat(wheels.take("b")).isEmpty();
-    assertThat(wheels.take("a")).map(WheelVerificationRow::attempts).contains(2);
+  void returnsUnfinishedJobWhenSameWorkerPollsAgain() {
+    enqueueWheel(1, 0);
+    assertThat(database.claimNext("a")).isPresent();
+    database.recordHeartbeat("a");
+    assertThat(database.claimNext("b")).isEmpty();
+    assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
   }
 
   @Test
-  void aResultIsKeptAndNotAskedForAgain() {
-    ask(1, 0);
-    WheelVerificationRow wheel = wheels.take("a").orElseThrow();
-    wheels.done(
+  void doesNotRequeueWheelWithStoredResult() {
+    enqueueWheel(1, 0);
+    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    database.saveResult(
         wheel,
         "a",
         WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, ""),
         "\0" + "x".repeat(5000),
         false,
         "{}");
-    ask(1, 9);
-    assertThat(wheels.take("a")).isEmpty();
-    WheelVerificationRow known = wheels.of("tool").getFirst();
-    assertThat(known.result()).contains(WheelMatchLevel.DIFFERS);
-    assertThat(known.summary()).hasSize(1000);
-    assertThat(wheels.report(sha256(1))).contains("{}");
-    assertThat(wheels.results()).containsExactly(java.util.Map.entry(WheelMatchLevel.DIFFERS, 1L));
+    enqueueWheel(1, 9);
+    assertThat(database.claimNext("a")).isEmpty();
+    WheelVerificationRow storedRow = database.findByProject("tool").getFirst();
+    assertThat(storedRow.result()).contains(WheelMatchLevel.DIFFERS);
+    assertThat(storedRow.summary()).hasSize(1000);
+    assertThat(database.findReportJson(fakeSha256(1))).contains("{}");
+    assertThat(database.countByResult())
+        .containsExactly(java.util.Map.entry(WheelMatchLevel.DIFFERS, 1L));
   }
 
   @Test
-  void aWorkerWhoseWheelWasCancelledChangesNothing() {
-    ask(1, 0);
-    WheelVerificationRow wheel = wheels.take("a").orElseThrow();
-    assertThat(wheels.cancel(sha256(1))).isTrue();
-    assertThat(wheels.cancel(sha256(1))).isFalse();
-    wheels.done(wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
-    assertThat(wheels.of("tool").getFirst().result()).isEmpty();
-    assertThat(wheels.again(sha256(1))).isTrue();
-    assertThat(wheels.take("b")).isPresent();
+  void ignoresResultOfCancelledJob() {
+    enqueueWheel(1, 0);
+    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    assertThat(database.cancel(fakeSha256(1))).isTrue();
+    assertThat(database.cancel(fakeSha256(1))).isFalse();
+    database.saveResult(
+        wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
+    assertThat(database.findByProject("tool").getFirst().result()).isEmpty();
+    assertThat(database.requeueIfFinished(fakeSha256(1))).isTrue();
+    assertThat(database.claimNext("b")).isPresent();
   }
 
   @Test
-  void whatFailedIsTriedAgainLater() {
-    ask(1, 0);
-    wheels.postpone(wheels.take("a").orElseThrow(), "a", Duration.ZERO, "throttled");
-    WheelVerificationRow first = wheels.take("a").orElseThrow();
-    assertThat(first.attempts()).isEqualTo(1);
-    wheels.later(first, "a", Duration.ofMinutes(1), "no answer");
-    assertThat(wheels.take("a")).isEmpty();
-    assertThat(wheels.waiting()).isOne();
-    ask(2, 0);
-    wheels.later(wheels.take("a").orElseThrow(), "a", Duration.ZERO, "no answer");
-    assertThat(wheels.take("a")).map(WheelVerificationRow::attempts).contains(2);
+  void retriesFailedJobAfterDelay() {
+    enqueueWheel(1, 0);
+    database.postpone(database.claimNext("a").orElseThrow(), "a", Duration.ZERO, "throttled");
+    WheelVerificationRow firstAttempt = database.claimNext("a").orElseThrow();
+    assertThat(firstAttempt.attempts()).isEqualTo(1);
+    database.retryLater(firstAttempt, "a", Duration.ofMinutes(1), "no answer");
+    assertThat(database.claimNext("a")).isEmpty();
+    assertThat(database.countPending()).isOne();
+    enqueueWheel(2, 0);
+    database.retryLater(database.claimNext("a").orElseThrow(), "a", Duration.ZERO, "no answer");
+    assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
   }
 
   /// Many workers at once: none gets the wheel of another, and none is left.
   @Test
-  void noWheelIsLostOrDoubled() throws Exception {
+  void assignsEachJobExactlyOnceToConcurrentWorkers() throws Exception {
     int count = 200;
     for (int i = 0; i < count; i++) {
-      ask(i, i % 3);
+      enqueueWheel(i, i % 3);
     }
     List<Callable<List<String>>> workers = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       String name = "worker " + i;
       workers.add(() -> {
-        List<String> taken = new ArrayList<>();
-        for (Optional<WheelVerificationRow> next = wheels.take(name);
+        List<String> claimedHashes = new ArrayList<>();
+        for (Optional<WheelVerificationRow> next = database.claimNext(name);
             next.isPresent();
-            next = wheels.take(name)) {
-          taken.add(next.get().sha256());
-          wheels.done(
+            next = database.claimNext(name)) {
+          claimedHashes.add(next.get().sha256());
+          database.saveResult(
               next.get(),
               name,
               WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
@@ -143,207 +149,218 @@ abstract class WheelVerificationDatabaseTest {
               false,
               "");
         }
-        return taken;
+        return claimedHashes;
       });
     }
-    List<String> all = new ArrayList<>();
+    List<String> allClaimedHashes = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<List<String>> taken : threads.invokeAll(workers)) {
-        all.addAll(taken.get());
+      for (Future<List<String>> claimedHashes : threads.invokeAll(workers)) {
+        allClaimedHashes.addAll(claimedHashes.get());
       }
     }
-    Set<String> different = new HashSet<>(all);
-    assertThat(all).hasSize(count);
-    assertThat(different).hasSize(count);
-    assertThat(wheels.waiting()).isZero();
+    Set<String> distinctHashes = new HashSet<>(allClaimedHashes);
+    assertThat(allClaimedHashes).hasSize(count);
+    assertThat(distinctHashes).hasSize(count);
+    assertThat(database.countPending()).isZero();
   }
 
   @Test
-  void aTokenIsKnownByItsHash() {
-    wheels.setToken(sha256(1));
-    assertThat(wheels.knowsToken(sha256(1))).isTrue();
-    assertThat(wheels.knowsToken(sha256(2))).isFalse();
-    wheels.setToken(sha256(2));
-    assertThat(wheels.knowsToken(sha256(1))).isFalse();
+  void recognizesOnlyMostRecentTokenHash() {
+    database.setTokenHash(fakeSha256(1));
+    assertThat(database.hasTokenHash(fakeSha256(1))).isTrue();
+    assertThat(database.hasTokenHash(fakeSha256(2))).isFalse();
+    database.setTokenHash(fakeSha256(2));
+    assertThat(database.hasTokenHash(fakeSha256(1))).isFalse();
   }
 
   @Test
-  void aServerThatEndsGivesBackItsWheel() {
-    ask(1, 0);
-    WheelVerificationRow wheel = wheels.take("a").orElseThrow();
-    assertThat(wheels.take("b")).isEmpty();
-    wheels.release("a");
-    assertThat(wheels.take("b"))
-        .hasValueSatisfying(again -> {
-          assertThat(again.sha256()).isEqualTo(wheel.sha256());
-          assertThat(again.attempts()).isOne();
+  void requeuesJobReleasedByWorker() {
+    enqueueWheel(1, 0);
+    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
+    assertThat(database.claimNext("b")).isEmpty();
+    database.releaseClaimedWheels("a");
+    assertThat(database.claimNext("b"))
+        .hasValueSatisfying(reclaimedJob -> {
+          assertThat(reclaimedJob.sha256()).isEqualTo(wheel.sha256());
+          assertThat(reclaimedJob.attempts()).isOne();
         });
   }
 
   @Test
-  void whatWasBuiltIsKeptWithItsSource() {
-    wheels.ask(sha256(1), "tool", "1.0", "tool-1.0.tar.gz", 0);
-    WheelVerificationRow source = wheels.take("a").orElseThrow();
+  void storesBuiltWheelWithSdistHash() {
+    database.enqueue(fakeSha256(1), "tool", "1.0", "tool-1.0.tar.gz", 0);
+    WheelVerificationRow source = database.claimNext("a").orElseThrow();
     byte[] wheel = {1, 0, 2};
-    wheels.built(source, "another", "tool-1.0-py3-none-any.whl", wheel);
-    assertThat(wheels.builtOf("tool")).isEmpty();
-    wheels.built(source, "a", "tool-1.0-py3-none-any.whl", wheel);
-    WheelVerificationDatabase.Built built = wheels.builtOf("tool").getFirst();
-    assertThat(built.size()).isEqualTo(3);
-    assertThat(built.source()).isEqualTo(sha256(1));
-    assertThat(wheels.content(built.sha256())).contains(new byte[] {1, 0, 2});
-    assertThat(wheels.isWaiting(sha256(1))).isFalse();
+    database.saveBuiltWheel(source, "another", "tool-1.0-py3-none-any.whl", wheel);
+    assertThat(database.findBuiltWheels("tool")).isEmpty();
+    database.saveBuiltWheel(source, "a", "tool-1.0-py3-none-any.whl", wheel);
+    WheelVerificationDatabase.LocallyBuiltWheel builtWheel =
+        database.findBuiltWheels("tool").getFirst();
+    assertThat(builtWheel.size()).isEqualTo(3);
+    assertThat(builtWheel.sdistSha256()).isEqualTo(fakeSha256(1));
+    assertThat(database.findBuiltWheelContent(builtWheel.sha256())).contains(new byte[] {1, 0, 2});
+    assertThat(database.isRunningOrDue(fakeSha256(1))).isFalse();
   }
 
   @Test
-  void aSearchTakesNoWildcards() {
-    wheels.ask(sha256(1), "a-tool", "1", "a_tool-1-py3-none-any.whl", 0);
-    assertThat(wheels.projects("tool", 9)).containsExactly("a-tool");
-    assertThat(wheels.projects("%", 9)).isEmpty();
-    assertThat(wheels.projects("a_tool", 9)).isEmpty();
+  void treatsSqlWildcardsLiterallyInProjectSearch() {
+    database.enqueue(fakeSha256(1), "a-tool", "1", "a_tool-1-py3-none-any.whl", 0);
+    assertThat(database.searchProjectNames("tool", 9)).containsExactly("a-tool");
+    assertThat(database.searchProjectNames("%", 9)).isEmpty();
+    assertThat(database.searchProjectNames("a_tool", 9)).isEmpty();
   }
 
   @Test
-  void daysSumUp() {
-    ask(1, 0);
-    ask(2, 0);
-    wheels.done(
-        wheels.take("a").orElseThrow(),
+  void aggregatesResultsPerDay() {
+    enqueueWheel(1, 0);
+    enqueueWheel(2, 0);
+    database.saveResult(
+        database.claimNext("a").orElseThrow(),
         "a",
         WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
         "",
         false,
         "");
-    wheels.done(
-        wheels.take("a").orElseThrow(),
+    database.saveResult(
+        database.claimNext("a").orElseThrow(),
         "a",
         WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, ""),
         "",
         false,
         "");
-    assertThat(wheels.days(9).getLast())
+    assertThat(database.computeDailyTotals(9).getLast())
         .satisfies(day -> {
-          assertThat(day.wheels()).isEqualTo(2);
-          assertThat(day.matching()).isOne();
+          assertThat(day.wheelCount()).isEqualTo(2);
+          assertThat(day.matchingCount()).isOne();
         });
   }
 
   @Test
-  void whatPassedUnderOlderRulesIsKeptAndVerifiedAgain() {
+  void requeuesPassedWheelsWhenVerificationRulesChange() {
     List<WheelMatchLevel> results =
         List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED, WheelMatchLevel.DIFFERS);
     for (int i = 0; i < 3; i++) {
-      ask(i, 0);
-      wheels.done(
-          wheels.take("a").orElseThrow(),
+      enqueueWheel(i, 0);
+      database.saveResult(
+          database.claimNext("a").orElseThrow(),
           "a",
           WheelToSdistStageResult.of(results.get(i), ""),
           "",
           false,
           "{}");
     }
-    wheels.history().retireBefore(FindingType.VERSION);
-    assertThat(wheels.waiting()).isZero();
+    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION);
+    assertThat(database.countPending()).isZero();
 
-    wheels.history().retireBefore(FindingType.VERSION + 1);
-    wheels.history().retireBefore(FindingType.VERSION + 1);
+    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION + 1);
+    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION + 1);
 
-    assertThat(wheels.queue(9))
+    assertThat(database.findPending(9))
         .map(WheelVerificationRow::version)
         .containsExactlyInAnyOrder("1.0", "1.1");
-    assertThat(wheels.results()).containsOnlyKeys(WheelMatchLevel.MATCH, WheelMatchLevel.DIFFERS);
-    assertThat(wheels.history().of(sha256(1)))
+    assertThat(database.countByResult())
+        .containsOnlyKeys(WheelMatchLevel.MATCH, WheelMatchLevel.DIFFERS);
+    assertThat(database.historyStore().findBySha256(fakeSha256(1)))
         .singleElement()
-        .extracting(VerificationHistoryStore.Entry::result, VerificationHistoryStore.Entry::report)
+        .extracting(
+            VerificationHistoryStore.ArchivedResult::result,
+            VerificationHistoryStore.ArchivedResult::reportJson)
         .containsExactly(WheelMatchLevel.REPACKED, "{}");
   }
 
   @Test
-  void requestedWheelsAreCountedApart() {
-    ask(1, 5);
-    ask(2, 0);
-    wheels.done(
-        wheels.take("a").orElseThrow(),
+  void countsRequestedAndPreverifiedWheelsSeparately() {
+    enqueueWheel(1, 5);
+    enqueueWheel(2, 0);
+    database.saveResult(
+        database.claimNext("a").orElseThrow(),
         "a",
         WheelToSdistStageResult.of(WheelMatchLevel.UNKNOWN, ""),
         "",
         true,
         "{}");
-    wheels.done(
-        wheels.take("a").orElseThrow(),
+    database.saveResult(
+        database.claimNext("a").orElseThrow(),
         "a",
         WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
         "",
         false,
         "{}");
-    assertThat(wheels.requested().results()).isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
-    assertThat(wheels.requested().withoutMatch())
-        .map(WheelVerificationRow::unexplained)
+    assertThat(database.requestedWheelQueries().countByResult())
+        .isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
+    assertThat(database.requestedWheelQueries().findNonMatching())
+        .map(WheelVerificationRow::quickCheckFailed)
         .containsExactly(true);
-    assertThat(wheels.verifiedInAdvance().latest(9))
+    assertThat(database.unrequestedWheelQueries().findRecentlyFinished(9))
         .map(WheelVerificationRow::version)
         .containsExactly("1.2");
   }
 
   @Test
-  void equivalentCountsOnlyOnAServerThatProvesMachineCode() {
-    wheels.close();
-    String place = place();
-    wheels = WheelVerificationDatabase.open(place);
-    finish(1, WheelMatchLevel.EQUIVALENT, MismatchOrFailureCause.COMPILER);
-    finish(2, WheelMatchLevel.COMPILED, MismatchOrFailureCause.COMPILER);
-    finish(3, WheelMatchLevel.COMPILED, MismatchOrFailureCause.NOT_PROVEN);
-    assertThat(wheels.results()).isEqualTo(Map.of(WheelMatchLevel.COMPILED, 3L));
-    assertThat(wheels.with(WheelMatchLevel.COMPILED, 9))
-        .map(WheelVerificationRow::word)
+  void downgradesEquivalentResultWhenMachineCodeCheckIsOff() {
+    database.close();
+    String databaseLocation = createDatabaseLocation();
+    database = WheelVerificationDatabase.open(databaseLocation);
+    enqueueAndComplete(1, WheelMatchLevel.EQUIVALENT, MismatchOrFailureCause.COMPILER);
+    enqueueAndComplete(2, WheelMatchLevel.COMPILED, MismatchOrFailureCause.COMPILER);
+    enqueueAndComplete(3, WheelMatchLevel.COMPILED, MismatchOrFailureCause.NOT_PROVEN);
+    assertThat(database.countByResult()).isEqualTo(Map.of(WheelMatchLevel.COMPILED, 3L));
+    assertThat(database.findByResult(WheelMatchLevel.COMPILED, 9))
+        .map(WheelVerificationRow::statusLabel)
         .hasSize(3)
         .containsOnly("compiled");
-    assertThat(wheels.report(sha256(1)).orElseThrow()).doesNotContain("equivalent");
-    wheels.close();
+    assertThat(database.findReportJson(fakeSha256(1)).orElseThrow()).doesNotContain("equivalent");
+    database.close();
 
-    wheels = WheelVerificationDatabase.open(place, true);
-    assertThat(wheels.with(WheelMatchLevel.EQUIVALENT, 9))
+    database = WheelVerificationDatabase.open(databaseLocation, true);
+    assertThat(database.findByResult(WheelMatchLevel.EQUIVALENT, 9))
         .map(WheelVerificationRow::version)
         .containsExactly("1.1");
-    assertThat(wheels.queue(9)).map(WheelVerificationRow::version).containsExactly("1.2");
+    assertThat(database.findPending(9)).map(WheelVerificationRow::version).containsExactly("1.2");
   }
 
-  private void finish(int number, WheelMatchLevel result, MismatchOrFailureCause cause) {
-    ask(number, 0);
-    WheelVerificationRow wheel = wheels.take("a").orElseThrow();
+  private void enqueueAndComplete(
+      int number, WheelMatchLevel result, MismatchOrFailureCause cause) {
+    enqueueWheel(number, 0);
+    WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
     WheelToSdistStageResult outcome =
         WheelToSdistStageResult.of(result, "", List.of(cause), List.of(), List.of());
-    wheels.done(
+    database.saveResult(
         wheel,
         "a",
         outcome,
         "",
         false,
-        WheelVerificationResultJson.write(WheelVerificationResult.of(wheel.artifact(), outcome)));
+        WheelVerificationResultJson.serialize(WheelVerificationResult.of(wheel.fileId(), outcome)));
   }
 
   @Test
-  void aDatabaseOfVersionFourKeepsItsNotes() {
-    String place = place();
-    try (WheelVerificationDatabase earlier = WheelVerificationDatabase.open(place)) {
+  void fillsNotedColumnWhenMigratingFromSchemaVersion4() {
+    String databaseLocation = createDatabaseLocation();
+    try (WheelVerificationDatabase oldDatabase = WheelVerificationDatabase.open(databaseLocation)) {
       for (String summary :
           List.of(
               "passes with notes; otherwise the same",
               "inert files differ; the same",
               "the same")) {
-        earlier.ask(sha256(summary.length()), "tool", "1", "tool-1-py3-none-any.whl", 0);
-        earlier.done(
-            earlier.take("a").orElseThrow(),
+        oldDatabase.enqueue(
+            fakeSha256(summary.length()), "tool", "1", "tool-1-py3-none-any.whl", 0);
+        oldDatabase.saveResult(
+            oldDatabase.claimNext("a").orElseThrow(),
             "a",
             WheelToSdistStageResult.of(WheelMatchLevel.REPACKED, ""),
             summary,
             false,
             "{}");
       }
-      assertThat(earlier.of("tool")).noneMatch(WheelVerificationRow::noted);
+      assertThat(oldDatabase.findByProject("tool"))
+          .noneMatch(WheelVerificationRow::passesWithNotes);
     }
     int[] _ =
-        Jdbi.create(place.startsWith("jdbc:") ? place : "jdbc:sqlite:" + place)
+        Jdbi.create(
+                databaseLocation.startsWith("jdbc:")
+                    ? databaseLocation
+                    : "jdbc:sqlite:" + databaseLocation)
             .withHandle(handle ->
                 handle
                     .createScript(
@@ -354,10 +371,11 @@ abstract class WheelVerificationDatabaseTest {
                         delete from flyway_schema_history where version = '5';
                         """)
                     .execute());
-    try (WheelVerificationDatabase migrated = WheelVerificationDatabase.open(place)) {
-      assertThat(migrated.of("tool"))
+    try (WheelVerificationDatabase migratedDatabase =
+        WheelVerificationDatabase.open(databaseLocation)) {
+      assertThat(migratedDatabase.findByProject("tool"))
           .hasSize(3)
-          .filteredOn(wheel -> !wheel.noted())
+          .filteredOn(wheel -> !wheel.passesWithNotes())
           .map(WheelVerificationRow::summary)
           .containsExactly("the same");
     }

@@ -50,7 +50,7 @@ public final class ArchiveFuzzTarget {
         throw new AssertionError("a path that leads outside: " + path);
       }
     }
-    var pythonMembers = PythonReferenceParserClient.ask("archive", file.toString());
+    var pythonMembers = PythonReferenceParserClient.parse("archive", file.toString());
     if (!JsonMapper.shared().valueToTree(members).equals(pythonMembers)) {
       throw new AssertionError("Python reads " + pythonMembers + ", asaman " + members);
     }

@@ -13,7 +13,7 @@ final class PypaPackagingComparison {
   /// Runs a test case, such as "parse this version", through asaman's parsers. Returns `{"ok":
   /// result}` or `{"error": message}`.
   JsonNode evaluate(JsonNode query) {
-    return json.readTree(pep440Command.answer(query.toString()));
+    return json.readTree(pep440Command.handleQuery(query.toString()));
   }
 
   /// Returns true if asaman's result (`actual`) agrees with that of Python's `packaging` library

@@ -31,7 +31,7 @@ public final class RequirementsParserFuzzTarget {
         .setAll(JsonMapper.shared().<ObjectNode>valueToTree(Requirements.LINUX))
         .put("extra", "");
     JsonNode actual = COMPARISON.evaluate(query);
-    JsonNode expected = PythonReferenceParserClient.ask("packaging", query);
+    JsonNode expected = PythonReferenceParserClient.parse("packaging", query);
     if (!PypaPackagingComparison.matchesPackaging(query, expected, actual)) {
       throw new AssertionError(query + ": packaging says " + expected + ", asaman " + actual);
     }
@@ -44,7 +44,7 @@ public final class RequirementsParserFuzzTarget {
     JsonNode actual =
         new RequirementsToJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
     JsonNode expected =
-        PythonReferenceParserClient.ask(
+        PythonReferenceParserClient.parse(
             "pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
     if (!expected.has("ok")
         || !RequirementsToJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {

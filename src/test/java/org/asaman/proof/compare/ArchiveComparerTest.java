@@ -20,27 +20,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class ArchiveComparerTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private ArchiveComparisonResult compared(TestArchiveBuilder left, TestArchiveBuilder right) {
+  private ArchiveComparisonResult compareAsWheels(
+      TestArchiveBuilder left, TestArchiveBuilder right) {
     return new ArchiveComparer()
-        .compare(left.wheelIn(folder.resolve("a")), right.wheelIn(folder.resolve("b")));
+        .compare(left.writeWheel(tempDir.resolve("a")), right.writeWheel(tempDir.resolve("b")));
   }
 
-  private static TestArchiveBuilder sdist() {
+  private static TestArchiveBuilder createSdistBuilder() {
     return new TestArchiveBuilder()
-        .file("demo-1.0/PKG-INFO", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")
-        .file("demo-1.0/demo.py", "a = 1\n");
+        .addFile("demo-1.0/PKG-INFO", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")
+        .addFile("demo-1.0/demo.py", "a = 1\n");
   }
 
-  private static List<String> keys(ArchiveComparisonResult comparison) {
-    return comparison.differences().stream().map(ArchiveDifference::key).toList();
+  private static List<String> listDifferenceKeys(ArchiveComparisonResult comparison) {
+    return comparison.differences().stream().map(ArchiveDifference::locationKey).toList();
   }
 
   @Test
-  void equalBytesAreIdentical() {
+  void ratesByteEqualWheelsAsIdentical() {
     ArchiveComparisonResult comparison =
-        compared(TestArchiveBuilder.wheel(), TestArchiveBuilder.wheel());
+        compareAsWheels(TestArchiveBuilder.minimalWheel(), TestArchiveBuilder.minimalWheel());
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.IDENTICAL);
     assertThat(comparison.differences()).isEmpty();
     assertThat(comparison.leftDigest()).isEqualTo(comparison.rightDigest());
@@ -48,78 +49,95 @@ final class ArchiveComparerTest {
 
   @ParameterizedTest
   @EnumSource
-  void comparesWithThePathsOfEverySystem(PathStyle style) throws IOException {
-    Path other = style.newFolder();
-    Path left = TestArchiveBuilder.wheel().wheelIn(other.resolve("a"));
-    Path right = TestArchiveBuilder.wheel().time(1_600_000_000_000L).wheelIn(other.resolve("b"));
+  void comparesWheelsWithEveryOperatingSystemPathStyle(PathStyle style) throws IOException {
+    Path directory = style.newFolder();
+    Path left = TestArchiveBuilder.minimalWheel().writeWheel(directory.resolve("a"));
+    Path right =
+        TestArchiveBuilder.minimalWheel()
+            .modifiedTime(1_600_000_000_000L)
+            .writeWheel(directory.resolve("b"));
     ArchiveComparisonResult comparison = new ArchiveComparer().compare(left, right);
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.EQUIVALENT);
-    assertThat(keys(comparison)).containsExactly("archive  times");
+    assertThat(listDifferenceKeys(comparison)).containsExactly("archive  times");
   }
 
   @Test
-  void timesAndModesAloneAreEquivalent() {
+  void ratesWheelsEquivalentIfOnlyTimestampsAndModesDiffer() {
     ArchiveComparisonResult comparison =
-        compared(
-            TestArchiveBuilder.wheel(),
-            TestArchiveBuilder.wheel().time(1_600_000_000_000L).mode(0600));
+        compareAsWheels(
+            TestArchiveBuilder.minimalWheel(),
+            TestArchiveBuilder.minimalWheel().modifiedTime(1_600_000_000_000L).mode(0600));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.EQUIVALENT);
-    assertThat(keys(comparison)).containsExactly("archive  times", "archive  modes");
+    assertThat(listDifferenceKeys(comparison)).containsExactly("archive  times", "archive  modes");
     ArchiveDifference modes = comparison.differences().getLast();
     assertThat(modes.left()).isEqualTo("0644");
     assertThat(modes.lines()).contains("demo/__init__.py: 0644 became 0600");
   }
 
   @Test
-  void orderFoldersAndCompressionAreToldOfTheArchive() {
+  void reportsDifferentZipOrderDirectoryEntriesAndCompression() {
     String text = "line of some text\n".repeat(50);
     ArchiveComparisonResult comparison =
-        compared(
-            TestArchiveBuilder.wheel().file("demo/a.py", text).level(1),
+        compareAsWheels(
+            TestArchiveBuilder.minimalWheel().addFile("demo/a.py", text).compressionLevel(1),
             new TestArchiveBuilder()
-                .file("demo/", "")
-                .file("demo/a.py", text)
-                .file("demo/__init__.py", "answer = 42\n")
-                .file(
-                    TestArchiveBuilder.INFO + "METADATA",
+                .addFile("demo/", "")
+                .addFile("demo/a.py", text)
+                .addFile("demo/__init__.py", "answer = 42\n")
+                .addFile(
+                    TestArchiveBuilder.DIST_INFO + "METADATA",
                     "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")
-                .file(
-                    TestArchiveBuilder.INFO + "WHEEL", "Wheel-Version: 1.0\nTag: py3-none-any\n"));
+                .addFile(
+                    TestArchiveBuilder.DIST_INFO + "WHEEL",
+                    "Wheel-Version: 1.0\nTag: py3-none-any\n"));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.EQUIVALENT);
-    assertThat(keys(comparison))
+    assertThat(listDifferenceKeys(comparison))
         .contains("archive  order", "archive  folders", "archive  compression");
   }
 
   @Test
-  void anExecutableBitMakesWheelsDifferent() {
-    assertThat(compared(TestArchiveBuilder.wheel(), TestArchiveBuilder.wheel().mode(0755)).grade())
+  void ratesWheelsDifferentIfExecutableBitDiffers() {
+    assertThat(
+            compareAsWheels(
+                    TestArchiveBuilder.minimalWheel(), TestArchiveBuilder.minimalWheel().mode(0755))
+                .grade())
         .isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
   }
 
   @Test
-  void metadataAloneIsMetadataOnlyAndRecordIsNotTold() {
+  void reportsChangedWheelTagAsMetadataOnlyDifference() {
     ArchiveComparisonResult comparison =
-        compared(
-            TestArchiveBuilder.wheel(),
-            TestArchiveBuilder.wheel()
-                .file(
-                    TestArchiveBuilder.INFO + "WHEEL", "Wheel-Version: 1.0\nTag: py2-none-any\n"));
+        compareAsWheels(
+            TestArchiveBuilder.minimalWheel(),
+            TestArchiveBuilder.minimalWheel()
+                .addFile(
+                    TestArchiveBuilder.DIST_INFO + "WHEEL",
+                    "Wheel-Version: 1.0\nTag: py2-none-any\n"));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.METADATA_ONLY);
-    assertThat(keys(comparison)).containsExactly("wheel demo-1.0.dist-info/WHEEL field Tag");
+    assertThat(listDifferenceKeys(comparison))
+        .containsExactly("wheel demo-1.0.dist-info/WHEEL field Tag");
   }
 
   @Test
-  void membersOfOneSideAndNestedArchivesAreTold() {
-    byte[] one =
-        new TestArchiveBuilder().file("in/x.txt", "a\n").file("y.bin", new byte[] {0, 1}).zip();
-    byte[] two =
-        new TestArchiveBuilder().file("in/x.txt", "b\n").file("y.bin", new byte[] {0, 2}).zip();
+  void reportsMissingFilesAndChangesInsideNestedArchives() {
+    byte[] leftBytes =
+        new TestArchiveBuilder()
+            .addFile("in/x.txt", "a\n")
+            .addFile("y.bin", new byte[] {0, 1})
+            .toZipBytes();
+    byte[] rightBytes =
+        new TestArchiveBuilder()
+            .addFile("in/x.txt", "b\n")
+            .addFile("y.bin", new byte[] {0, 2})
+            .toZipBytes();
     ArchiveComparisonResult comparison =
-        compared(
-            TestArchiveBuilder.wheel().file("demo/n.zip", one).file("demo/only.py", "x\n"),
-            TestArchiveBuilder.wheel().file("demo/n.zip", two));
+        compareAsWheels(
+            TestArchiveBuilder.minimalWheel()
+                .addFile("demo/n.zip", leftBytes)
+                .addFile("demo/only.py", "x\n"),
+            TestArchiveBuilder.minimalWheel().addFile("demo/n.zip", rightBytes));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
-    assertThat(keys(comparison))
+    assertThat(listDifferenceKeys(comparison))
         .contains(
             "text demo/n.zip!/in/x.txt line 1",
             "binary demo/n.zip!/y.bin byte 1",
@@ -127,112 +145,122 @@ final class ArchiveComparerTest {
   }
 
   @Test
-  void archivesNestedTooDeepOrBrokenAreBytes() {
-    byte[] one = "a\n".getBytes(UTF_8);
-    byte[] two = "b\n".getBytes(UTF_8);
+  void comparesCorruptOrTooDeeplyNestedArchivesAsBytes() {
+    byte[] leftBytes = "a\n".getBytes(UTF_8);
+    byte[] rightBytes = "b\n".getBytes(UTF_8);
     for (int i = 0; i < 8; i++) {
-      one = new TestArchiveBuilder().file("n.zip", one).zip();
-      two = new TestArchiveBuilder().file("n.zip", two).zip();
+      leftBytes = new TestArchiveBuilder().addFile("n.zip", leftBytes).toZipBytes();
+      rightBytes = new TestArchiveBuilder().addFile("n.zip", rightBytes).toZipBytes();
     }
     ArchiveComparisonResult comparison =
-        compared(
-            TestArchiveBuilder.wheel().file("n.zip", one).file("b.tar.gz", "\0one"),
-            TestArchiveBuilder.wheel().file("n.zip", two).file("b.tar.gz", "\0two"));
-    assertThat(keys(comparison))
+        compareAsWheels(
+            TestArchiveBuilder.minimalWheel()
+                .addFile("n.zip", leftBytes)
+                .addFile("b.tar.gz", "\0one"),
+            TestArchiveBuilder.minimalWheel()
+                .addFile("n.zip", rightBytes)
+                .addFile("b.tar.gz", "\0two"));
+    assertThat(listDifferenceKeys(comparison))
         .contains("binary b.tar.gz byte 1")
         .anyMatch(key -> key.matches("binary n\\.zip(!/n\\.zip){4} byte \\d+"));
   }
 
   @Test
-  void layersOfTarArchivesAreToldByThemselves() {
+  void reportsGzipHeaderAndTarMetadataDifferencesSeparately() {
     ArchiveComparisonResult comparison =
         new ArchiveComparer()
             .compare(
-                sdist().sdistIn(folder.resolve("a"), 1_600_000_000L),
-                sdist()
-                    .time(1_500_000_000_000L)
+                createSdistBuilder().writeSdist(tempDir.resolve("a"), 1_600_000_000L),
+                createSdistBuilder()
+                    .modifiedTime(1_500_000_000_000L)
                     .owner("other")
-                    .sdistIn(folder.resolve("b"), 1_600_000_001L));
+                    .writeSdist(tempDir.resolve("b"), 1_600_000_001L));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.EQUIVALENT);
-    assertThat(keys(comparison))
+    assertThat(listDifferenceKeys(comparison))
         .contains("archive  gzip header", "archive  times", "archive  owners");
     assertThat(comparison.differences().getFirst().left()).startsWith("time 1600000000");
   }
 
   @Test
-  void sdistsMayDifferInMetadataOnlyOrInContent() {
-    Path left = sdist().sdistIn(folder.resolve("a"), 0);
-    Path about =
-        sdist()
-            .file("demo-1.0/PKG-INFO", "Metadata-Version: 2.2\nName: demo\nVersion: 1.0\n")
-            .file("demo-1.0/demo.py", "a = 1\n")
-            .sdistIn(folder.resolve("b"), 0);
-    Path code = sdist().file("demo-1.0/demo.py", "a = 2\n").sdistIn(folder.resolve("c"), 0);
-    assertThat(new ArchiveComparer().compare(left, about).grade())
+  void distinguishesMetadataChangeFromCodeChangeInSdist() {
+    Path left = createSdistBuilder().writeSdist(tempDir.resolve("a"), 0);
+    Path changedMetadataSdist =
+        createSdistBuilder()
+            .addFile("demo-1.0/PKG-INFO", "Metadata-Version: 2.2\nName: demo\nVersion: 1.0\n")
+            .addFile("demo-1.0/demo.py", "a = 1\n")
+            .writeSdist(tempDir.resolve("b"), 0);
+    Path changedCodeSdist =
+        createSdistBuilder()
+            .addFile("demo-1.0/demo.py", "a = 2\n")
+            .writeSdist(tempDir.resolve("c"), 0);
+    assertThat(new ArchiveComparer().compare(left, changedMetadataSdist).grade())
         .isEqualTo(ArchiveSimilarityLevel.METADATA_ONLY);
-    ArchiveComparisonResult other = new ArchiveComparer().compare(left, code);
-    assertThat(other.grade()).isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
-    assertThat(keys(other)).containsExactly("text demo-1.0/demo.py line 1");
+    ArchiveComparisonResult comparison = new ArchiveComparer().compare(left, changedCodeSdist);
+    assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
+    assertThat(listDifferenceKeys(comparison)).containsExactly("text demo-1.0/demo.py line 1");
   }
 
   @Test
-  void refusesOtherFilesAndBrokenOnesInOneLine() {
-    Path wheel = TestArchiveBuilder.wheel().wheelIn(folder.resolve("a"));
-    Path broken =
+  void rejectsMixedArchiveTypesAndCorruptOrMissingFiles() {
+    Path wheel = TestArchiveBuilder.minimalWheel().writeWheel(tempDir.resolve("a"));
+    Path corruptWheel =
         TestArchiveBuilder.write(
-            folder.resolve("b"), TestArchiveBuilder.WHEEL, "no zip".getBytes(UTF_8));
-    Path sdist = sdist().sdistIn(folder, 0);
+            tempDir.resolve("b"), TestArchiveBuilder.WHEEL_FILE_NAME, "no zip".getBytes(UTF_8));
+    Path sdist = createSdistBuilder().writeSdist(tempDir, 0);
     ArchiveComparer comparer = new ArchiveComparer();
     assertThatThrownBy(() -> comparer.compare(wheel, sdist))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("neither two wheels nor two sdists");
-    assertThatThrownBy(() -> comparer.compare(wheel, broken))
+    assertThatThrownBy(() -> comparer.compare(wheel, corruptWheel))
         .isInstanceOf(AsamanException.class)
-        .hasMessageStartingWith(broken + ": cannot be read");
-    assertThatThrownBy(() -> comparer.compare(wheel, folder.resolve("gone.whl")))
+        .hasMessageStartingWith(corruptWheel + ": cannot be read");
+    assertThatThrownBy(() -> comparer.compare(wheel, tempDir.resolve("gone.whl")))
         .isInstanceOf(AsamanException.class)
         .hasMessageEndingWith("gone.whl: not found");
   }
 
   @Test
-  void theNumberOfDifferencesIsBounded() {
-    TestArchiveBuilder left = TestArchiveBuilder.wheel();
-    TestArchiveBuilder right = TestArchiveBuilder.wheel();
+  void limitsReportTo2000Differences() {
+    TestArchiveBuilder left = TestArchiveBuilder.minimalWheel();
+    TestArchiveBuilder right = TestArchiveBuilder.minimalWheel();
     for (int i = 0; i < 2500; i++) {
-      left.file("demo/f" + i, "a\n");
-      right.file("demo/f" + i, "b\n");
+      left.addFile("demo/f" + i, "a\n");
+      right.addFile("demo/f" + i, "b\n");
     }
-    ArchiveComparisonResult comparison = compared(left, right);
+    ArchiveComparisonResult comparison = compareAsWheels(left, right);
     assertThat(comparison.differences()).hasSize(2001);
     assertThat(comparison.differences().getLast().lines())
         .containsExactly("at least 500 more differences are not shown");
   }
 
   @Test
-  void spoiledNestedArchivesAreAlwaysExplainedSomehow() throws Exception {
+  void reportsDifferenceForRandomlyCorruptedNestedArchives() throws Exception {
     TestArchiveBuilder content =
-        TestArchiveBuilder.wheel().file("demo/a.json", "{\"a\": [1]}").file("x.gz", "no");
+        TestArchiveBuilder.minimalWheel()
+            .addFile("demo/a.json", "{\"a\": [1]}")
+            .addFile("x.gz", "no");
     ByteArrayOutputStream bzip2 = new ByteArrayOutputStream();
     try (var out = new BZip2CompressorOutputStream(bzip2)) {
-      out.write(content.tar());
+      out.write(content.toTarBytes());
     }
     Map<String, byte[]> archives =
         Map.of(
-            "n.zip", content.zip(),
-            "n.tar", content.tar(),
-            "n.tar.gz", TestArchiveBuilder.gzip(content.tar(), 0),
+            "n.zip", content.toZipBytes(),
+            "n.tar", content.toTarBytes(),
+            "n.tar.gz", TestArchiveBuilder.gzip(content.toTarBytes(), 0),
             "n.tar.bz2", bzip2.toByteArray(),
             "n.txt.gz", TestArchiveBuilder.gzip("text\n".getBytes(UTF_8), 0));
     archives.forEach((name, right) ->
-        CompiledFileFixture.spoil(
+        CompiledFileFixture.fuzzParser(
             right,
             16,
             400,
             left -> {
               if (!Arrays.equals(left, right)) {
-                BoundedDifferenceCollector budget = new BoundedDifferenceCollector();
-                new FileContentComparer(budget, true).explain(name, name, left, right, 0);
-                assertThat(budget.differences()).as(name).isNotEmpty();
+                BoundedDifferenceCollector collector = new BoundedDifferenceCollector();
+                new FileContentComparer(collector, true)
+                    .reportDifferences(name, name, left, right, 0);
+                assertThat(collector.differences()).as(name).isNotEmpty();
               }
             }));
   }

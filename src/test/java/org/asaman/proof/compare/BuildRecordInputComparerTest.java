@@ -13,19 +13,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class BuildRecordInputComparerTest {
   private final BuildRecord record = SampleRecord.of("gcc 12");
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
-  void equalInputsGiveNothingHoweverTheyWereRun() throws IOException {
-    assertThat(BuildRecordInputComparer.between(record, changed("bwrap", "remote"))).isEmpty();
+  void ignoresSandboxTypeWhenComparingBuildInputs() throws IOException {
+    assertThat(
+            BuildRecordInputComparer.findDifferences(
+                record, copyRecordReplacing("bwrap", "remote")))
+        .isEmpty();
   }
 
   @Test
-  void everyKindOfInputIsTold() throws IOException {
+  void reportsChangesInEveryBuildInputCategory() throws IOException {
     assertThat(
-            BuildRecordInputComparer.between(
+            BuildRecordInputComparer.findDifferences(
                 record,
-                changed(
+                copyRecordReplacing(
                     "3.13.1", "3.13.2",
                     "gcc 12", "gcc 13",
                     "libfoo-dev 1.0", "libfoo-dev 1.1",
@@ -57,11 +60,12 @@ final class BuildRecordInputComparerTest {
   }
 
   @Test
-  void theToolsAndLibrariesOfARepairAreInputs() throws IOException {
+  void reportsChangedWheelRepairToolsAndBundledLibraries() throws IOException {
     assertThat(
-            BuildRecordInputComparer.between(
+            BuildRecordInputComparer.findDifferences(
                 record,
-                changed("\"0.1\"", "\"0.2\"", "\"33\"", "\"44\"", "auto", "manylinux_2_28")))
+                copyRecordReplacing(
+                    "\"0.1\"", "\"0.2\"", "\"33\"", "\"44\"", "auto", "manylinux_2_28")))
         .containsExactly(
             new BuildInputDifference(
                 BuildDifferenceCause.TOOLCHAIN, "patchelf", "0.1 22", "0.2 22"),
@@ -72,21 +76,22 @@ final class BuildRecordInputComparerTest {
   }
 
   @Test
-  void aPackageOfOneSideHasNothingOnTheOther() throws IOException {
-    BuildRecord fewer = changed(", \"packages: libfoo-dev 1.0 amd64\"", "");
-    assertThat(BuildRecordInputComparer.between(record, fewer))
+  void reportsSystemPackagePresentInOnlyOneBuild() throws IOException {
+    BuildRecord recordWithoutPackage =
+        copyRecordReplacing(", \"packages: libfoo-dev 1.0 amd64\"", "");
+    assertThat(BuildRecordInputComparer.findDifferences(record, recordWithoutPackage))
         .containsExactly(
             new BuildInputDifference(
                 BuildDifferenceCause.SYSTEM_PACKAGE, "libfoo-dev", "1.0 amd64", ""));
   }
 
   /// The record with other texts in its file.
-  private BuildRecord changed(String... oldAndNew) throws IOException {
+  private BuildRecord copyRecordReplacing(String... replacementPairs) throws IOException {
     String text = new String(record.toBytes(), java.nio.charset.StandardCharsets.UTF_8);
-    for (int i = 0; i < oldAndNew.length; i += 2) {
-      assertThat(text).contains(oldAndNew[i]);
-      text = text.replace(oldAndNew[i], oldAndNew[i + 1]);
+    for (int i = 0; i < replacementPairs.length; i += 2) {
+      assertThat(text).contains(replacementPairs[i]);
+      text = text.replace(replacementPairs[i], replacementPairs[i + 1]);
     }
-    return BuildRecord.read(Files.writeString(folder.resolve("changed.json"), text));
+    return BuildRecord.read(Files.writeString(tempDir.resolve("changed.json"), text));
   }
 }

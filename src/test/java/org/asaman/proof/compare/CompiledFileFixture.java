@@ -17,38 +17,40 @@ public final class CompiledFileFixture {
   private CompiledFileFixture() {}
 
   /// A way of reading that must end, whatever it is given.
-  interface Reading {
-    void read(byte[] content) throws Exception;
+  interface ContentParser {
+    void parse(byte[] content) throws Exception;
   }
 
-  private static void run(Path folder, String... command) throws IOException, TimeoutException {
-    ChildProcess.ProcessResult ended =
-        new ChildProcess(List.of(command), System.getenv(), folder, "", Duration.ofSeconds(60))
+  private static void run(Path directory, String... command) throws IOException, TimeoutException {
+    ChildProcess.ProcessResult result =
+        new ChildProcess(List.of(command), System.getenv(), directory, "", Duration.ofSeconds(60))
             .run();
-    if (ended.exitCode() != 0) {
-      throw new AssertionError(List.of(command) + ": " + ended.stderr());
+    if (result.exitCode() != 0) {
+      throw new AssertionError(List.of(command) + ": " + result.stderr());
     }
   }
 
   /// A shared library of one function, compiled in the folder.
-  public static byte[] library(Path folder, String text, String... options) throws Exception {
-    return compiled(folder, "const char *text(void) { return \"" + text + "\"; }\n", options);
+  public static byte[] compileLibraryWithString(Path directory, String text, String... options)
+      throws Exception {
+    return compileLibrary(
+        directory, "const char *text(void) { return \"" + text + "\"; }\n", options);
   }
 
   /// A shared library of C, compiled in the folder.
-  static byte[] compiled(Path folder, String code, String... options) throws Exception {
-    Needed.require(there("gcc"), "gcc");
-    Files.createDirectories(folder);
-    Files.writeString(folder.resolve("x.c"), code);
+  static byte[] compileLibrary(Path directory, String code, String... options) throws Exception {
+    Needed.require(isInstalled("gcc"), "gcc");
+    Files.createDirectories(directory);
+    Files.writeString(directory.resolve("x.c"), code);
     List<String> command =
         new ArrayList<>(
             List.of("gcc", "-g", "-shared", "-fPIC", "-Wl,--build-id", "-o", "x.so", "x.c"));
     command.addAll(List.of(options));
-    run(folder, command.toArray(String[]::new));
-    return Files.readAllBytes(folder.resolve("x.so"));
+    run(directory, command.toArray(String[]::new));
+    return Files.readAllBytes(directory.resolve("x.so"));
   }
 
-  private static boolean there(String program) {
+  private static boolean isInstalled(String program) {
     try {
       run(Path.of("/"), program, "--version");
       return true;
@@ -58,21 +60,22 @@ public final class CompiledFileFixture {
   }
 
   /// Reads many spoiled forms; only [IOException] may come of it.
-  static void spoil(byte[] content, long seed, int times, Reading reading) {
+  static void fuzzParser(byte[] content, long seed, int iterations, ContentParser parser) {
     Random random = new Random(seed);
-    for (int i = 0; i < times; i++) {
-      byte[] spoiled =
+    for (int i = 0; i < iterations; i++) {
+      byte[] corruptedBytes =
           random.nextInt(4) == 0
               ? Arrays.copyOf(content, random.nextInt(content.length))
               : content.clone();
-      int changes = spoiled.length == 0 ? 0 : 1 + random.nextInt(6);
-      for (int c = 0; c < changes; c++) {
-        int at =
-            random.nextInt(random.nextBoolean() ? Math.min(64, spoiled.length) : spoiled.length);
-        spoiled[at] = (byte) random.nextInt(256);
+      int mutationCount = corruptedBytes.length == 0 ? 0 : 1 + random.nextInt(6);
+      for (int mutation = 0; mutation < mutationCount; mutation++) {
+        int offset =
+            random.nextInt(
+                random.nextBoolean() ? Math.min(64, corruptedBytes.length) : corruptedBytes.length);
+        corruptedBytes[offset] = (byte) random.nextInt(256);
       }
       try {
-        reading.read(spoiled);
+        parser.parse(corruptedBytes);
       } catch (IOException _) {
         // That is what it may say.
       } catch (Exception | StackOverflowError | OutOfMemoryError e) {

@@ -9,16 +9,16 @@ final class ElfFuzzSeedGenerator {
   private ElfFuzzSeedGenerator() {}
 
   /// With debug information, with compressed debug information, and stripped.
-  static List<byte[]> compile(Path folder) throws Exception {
+  static List<byte[]> compileSeeds(Path directory) throws Exception {
     return List.of(
-        CompiledFileFixture.library(folder, "seed"),
-        CompiledFileFixture.library(folder, "seed", "-gz=zlib"),
-        CompiledFileFixture.library(folder, "seed", "-s"));
+        CompiledFileFixture.compileLibraryWithString(directory, "seed"),
+        CompiledFileFixture.compileLibraryWithString(directory, "seed", "-gz=zlib"),
+        CompiledFileFixture.compileLibraryWithString(directory, "seed", "-s"));
   }
 
   /// Compiles in the first folder, and writes the seeds into the second.
   public static void main(String[] args) throws Exception {
-    List<byte[]> seeds = compile(Path.of(args[0]));
+    List<byte[]> seeds = compileSeeds(Path.of(args[0]));
     for (int i = 0; i < seeds.size(); i++) {
       Files.write(Path.of(args[1], "seed-" + i), seeds.get(i));
     }

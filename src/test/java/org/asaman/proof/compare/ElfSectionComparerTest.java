@@ -14,123 +14,147 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ElfSectionComparerTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private static List<String> places(List<ArchiveDifference> differences) {
+  private static List<String> listLocations(List<ArchiveDifference> differences) {
     return differences.stream().map(ArchiveDifference::place).toList();
   }
 
-  private static ArchiveDifference at(List<ArchiveDifference> differences, String place) {
-    return differences.stream().filter(d -> d.place().equals(place)).findFirst().orElseThrow();
+  private static ArchiveDifference findDifferenceAt(
+      List<ArchiveDifference> differences, String location) {
+    return differences.stream()
+        .filter(difference -> difference.place().equals(location))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
-  void readsTheSeedsOfTheFuzzer() throws Exception {
-    assertThat(ElfFuzzSeedGenerator.compile(folder))
+  void readsElfSectionsOfFuzzerSeedLibraries() throws Exception {
+    assertThat(ElfFuzzSeedGenerator.compileSeeds(tempDir))
         .hasSize(3)
-        .allSatisfy(
-            seed -> assertThat(ElfSectionReader.sections(seed)).containsKeys(".text", ".rodata"));
+        .allSatisfy(seed ->
+            assertThat(ElfSectionReader.readSections(seed)).containsKeys(".text", ".rodata"));
   }
 
   @Test
-  void showsTheBuildPathOfDebugInformationBeforeTheBuildIdThatFollowsFromIt() throws Exception {
-    Path one = folder.resolve("one");
-    Path two = folder.resolve("two");
-    List<ArchiveDifference> found =
+  void listsBuildPathDifferenceBeforeBuildIdDifference() throws Exception {
+    Path leftDirectory = tempDir.resolve("one");
+    Path rightDirectory = tempDir.resolve("two");
+    List<ArchiveDifference> differences =
         ElfSectionComparer.compare(
             "x.so",
-            CompiledFileFixture.library(one, "text"),
-            CompiledFileFixture.library(two, "text"));
-    assertThat(found.getFirst().place()).startsWith("section .debug_");
-    assertThat(found.getFirst().left()).contains(one.toString());
-    assertThat(found.getFirst().right()).contains(two.toString());
-    ArchiveDifference id = at(found, "section .note.gnu.build-id");
-    assertThat(id.left()).matches("[0-9a-f]{40}").isNotEqualTo(id.right());
-    assertThat(places(found).getLast()).isEqualTo("section .note.gnu.build-id");
-    assertThat(places(found)).doesNotContain("section .text", "section .rodata");
+            CompiledFileFixture.compileLibraryWithString(leftDirectory, "text"),
+            CompiledFileFixture.compileLibraryWithString(rightDirectory, "text"));
+    assertThat(differences.getFirst().place()).startsWith("section .debug_");
+    assertThat(differences.getFirst().left()).contains(leftDirectory.toString());
+    assertThat(differences.getFirst().right()).contains(rightDirectory.toString());
+    ArchiveDifference buildIdDifference =
+        findDifferenceAt(differences, "section .note.gnu.build-id");
+    assertThat(buildIdDifference.left())
+        .matches("[0-9a-f]{40}")
+        .isNotEqualTo(buildIdDifference.right());
+    assertThat(listLocations(differences).getLast()).isEqualTo("section .note.gnu.build-id");
+    assertThat(listLocations(differences)).doesNotContain("section .text", "section .rodata");
   }
 
   @Test
-  void showsTheFirstTextThatDiffersInConstants() throws Exception {
-    List<ArchiveDifference> found =
+  void showsDifferingStringInRodataSection() throws Exception {
+    List<ArchiveDifference> differences =
         ElfSectionComparer.compare(
             "x.so",
-            CompiledFileFixture.library(folder, "built on Monday"),
-            CompiledFileFixture.library(folder, "built on Sunday"));
-    ArchiveDifference constants = at(found, "section .rodata");
-    assertThat(constants.left()).isEqualTo("built on Monday");
-    assertThat(constants.right()).isEqualTo("built on Sunday");
-    assertThat(constants.kind()).isEqualTo(ArchiveDifference.Kind.ELF);
+            CompiledFileFixture.compileLibraryWithString(tempDir, "built on Monday"),
+            CompiledFileFixture.compileLibraryWithString(tempDir, "built on Sunday"));
+    ArchiveDifference rodataDifference = findDifferenceAt(differences, "section .rodata");
+    assertThat(rodataDifference.left()).isEqualTo("built on Monday");
+    assertThat(rodataDifference.right()).isEqualTo("built on Sunday");
+    assertThat(rodataDifference.kind()).isEqualTo(ArchiveDifference.Kind.ELF);
   }
 
   @Test
-  void looksIntoDebugSectionsThatArePacked() throws Exception {
-    Path one = folder.resolve("one");
-    List<ArchiveDifference> found =
+  void findsDifferencesInCompressedDebugSections() throws Exception {
+    Path leftDirectory = tempDir.resolve("one");
+    List<ArchiveDifference> differences =
         ElfSectionComparer.compare(
             "x.so",
-            CompiledFileFixture.library(one, "text", "-gz=zlib"),
-            CompiledFileFixture.library(folder.resolve("two"), "text", "-gz=zlib"));
-    assertThat(found)
-        .anyMatch(
-            d -> d.place().startsWith("section .debug_") && d.left().contains(one.toString()));
+            CompiledFileFixture.compileLibraryWithString(leftDirectory, "text", "-gz=zlib"),
+            CompiledFileFixture.compileLibraryWithString(
+                tempDir.resolve("two"), "text", "-gz=zlib"));
+    assertThat(differences)
+        .anyMatch(difference ->
+            difference.place().startsWith("section .debug_")
+                && difference.left().contains(leftDirectory.toString()));
   }
 
   @Test
-  void tellsASectionThatOnlyOneSideHas() throws Exception {
-    byte[] full = CompiledFileFixture.library(folder, "text");
-    byte[] bare = CompiledFileFixture.library(folder, "text", "-s");
-    ArchiveDifference table = at(ElfSectionComparer.compare("x.so", full, bare), "section .symtab");
-    assertThat(table.left()).contains("bytes");
-    assertThat(table.right()).isEmpty();
+  void reportsElfSectionPresentInOnlyOneFile() throws Exception {
+    byte[] unstrippedLibrary = CompiledFileFixture.compileLibraryWithString(tempDir, "text");
+    byte[] strippedLibrary = CompiledFileFixture.compileLibraryWithString(tempDir, "text", "-s");
+    ArchiveDifference symtabDifference =
+        findDifferenceAt(
+            ElfSectionComparer.compare("x.so", unstrippedLibrary, strippedLibrary),
+            "section .symtab");
+    assertThat(symtabDifference.left()).contains("bytes");
+    assertThat(symtabDifference.right()).isEmpty();
   }
 
   @Test
-  void readsNarrowFilesOfTheOtherByteOrder() throws Exception {
-    List<ArchiveDifference> found =
-        ElfSectionComparer.compare("x.so", narrowBig("GCC: 1.0"), narrowBig("GCC: 2.0"));
-    assertThat(found).hasSize(1);
-    assertThat(found.getFirst().place()).isEqualTo("section .comment");
-    assertThat(found.getFirst().right()).isEqualTo("GCC: 2.0");
+  void compares32BitBigEndianElfFiles() throws Exception {
+    List<ArchiveDifference> differences =
+        ElfSectionComparer.compare(
+            "x.so", createBigEndianElf32("GCC: 1.0"), createBigEndianElf32("GCC: 2.0"));
+    assertThat(differences).hasSize(1);
+    assertThat(differences.getFirst().place()).isEqualTo("section .comment");
+    assertThat(differences.getFirst().right()).isEqualTo("GCC: 2.0");
   }
 
   /// A 32-bit big-endian file of three sections: none, `.comment` and the names.
-  private static byte[] narrowBig(String comment) {
-    byte[] names = "\0.comment\0.shstrtab\0".getBytes(StandardCharsets.US_ASCII);
+  private static byte[] createBigEndianElf32(String comment) {
+    byte[] sectionNames = "\0.comment\0.shstrtab\0".getBytes(StandardCharsets.US_ASCII);
     byte[] text = comment.getBytes(StandardCharsets.US_ASCII);
-    int namesAt = 52 + text.length;
-    int tableAt = namesAt + names.length;
-    ByteBuffer out = ByteBuffer.allocate(tableAt + 3 * 40).order(ByteOrder.BIG_ENDIAN);
+    int namesOffset = 52 + text.length;
+    int sectionTableOffset = namesOffset + sectionNames.length;
+    ByteBuffer out = ByteBuffer.allocate(sectionTableOffset + 3 * 40).order(ByteOrder.BIG_ENDIAN);
     out.put(new byte[] {0x7f, 'E', 'L', 'F', 1, 2, 1});
-    out.putShort(16, (short) 3).putShort(18, (short) 8).putInt(20, 1).putInt(32, tableAt);
+    out.putShort(16, (short) 3)
+        .putShort(18, (short) 8)
+        .putInt(20, 1)
+        .putInt(32, sectionTableOffset);
     out.putShort(46, (short) 40).putShort(48, (short) 3).putShort(50, (short) 2);
-    out.position(52).put(text).put(names);
-    out.putInt(tableAt + 40, 1).putInt(tableAt + 44, 1);
-    out.putInt(tableAt + 56, 52).putInt(tableAt + 60, text.length);
-    out.putInt(tableAt + 80, 10).putInt(tableAt + 84, 3);
-    out.putInt(tableAt + 96, namesAt).putInt(tableAt + 100, names.length);
+    out.position(52).put(text).put(sectionNames);
+    out.putInt(sectionTableOffset + 40, 1).putInt(sectionTableOffset + 44, 1);
+    out.putInt(sectionTableOffset + 56, 52).putInt(sectionTableOffset + 60, text.length);
+    out.putInt(sectionTableOffset + 80, 10).putInt(sectionTableOffset + 84, 3);
+    out.putInt(sectionTableOffset + 96, namesOffset)
+        .putInt(sectionTableOffset + 100, sectionNames.length);
     return out.array();
   }
 
   @Test
-  void refusesWhatIsNoElfFileOrHasNoSections() {
+  void rejectsNonElfFileAndElfFileWithoutSections() {
     assertThatThrownBy(
-            () -> ElfSectionReader.sections("\u007fELF".getBytes(StandardCharsets.US_ASCII)))
+            () -> ElfSectionReader.readSections("\u007fELF".getBytes(StandardCharsets.US_ASCII)))
         .isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> ElfSectionReader.sections(new byte[100]))
+    assertThatThrownBy(() -> ElfSectionReader.readSections(new byte[100]))
         .isInstanceOf(IOException.class);
-    byte[] none = narrowBig("x");
-    ByteBuffer.wrap(none).putInt(32, 0);
-    assertThatThrownBy(() -> ElfSectionReader.sections(none)).isInstanceOf(IOException.class);
+    byte[] elfWithoutSections = createBigEndianElf32("x");
+    ByteBuffer.wrap(elfWithoutSections).putInt(32, 0);
+    assertThatThrownBy(() -> ElfSectionReader.readSections(elfWithoutSections))
+        .isInstanceOf(IOException.class);
   }
 
   @Test
-  void neitherThrowsNorHangsWhateverTheBytesAre() throws Exception {
-    byte[] right = CompiledFileFixture.library(folder, "text");
-    CompiledFileFixture.spoil(
-        right, 4711, 3000, spoiled -> ElfSectionComparer.compare("x.so", spoiled, right));
-    byte[] narrow = narrowBig("comment");
-    CompiledFileFixture.spoil(
-        narrow, 4712, 5000, spoiled -> ElfSectionComparer.compare("x.so", narrow, spoiled));
+  void doesNotCrashOrHangOnCorruptedElfFiles() throws Exception {
+    byte[] right = CompiledFileFixture.compileLibraryWithString(tempDir, "text");
+    CompiledFileFixture.fuzzParser(
+        right,
+        4711,
+        3000,
+        corruptedBytes -> ElfSectionComparer.compare("x.so", corruptedBytes, right));
+    byte[] elf32 = createBigEndianElf32("comment");
+    CompiledFileFixture.fuzzParser(
+        elf32,
+        4712,
+        5000,
+        corruptedBytes -> ElfSectionComparer.compare("x.so", elf32, corruptedBytes));
   }
 }

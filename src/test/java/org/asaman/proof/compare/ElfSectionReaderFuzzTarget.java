@@ -7,8 +7,8 @@ public final class ElfSectionReaderFuzzTarget {
   private ElfSectionReaderFuzzTarget() {}
 
   public static void read(byte[] data) throws IOException {
-    var _ = ElfCompilerInfo.of(data).flatMap(ElfCompilerInfo::python);
-    var _ = ElfSymbolAndStringComparer.librariesIn(data);
-    var _ = ElfSectionReader.sections(data);
+    var _ = ElfCompilerInfo.of(data).flatMap(ElfCompilerInfo::pythonVersion);
+    var _ = ElfSymbolAndStringComparer.findStaticLibraries(data);
+    var _ = ElfSectionReader.readSections(data);
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ElfSymbolAndStringComparerTest {
-  private static final String CODE =
+  private static final String SOURCE_TEMPLATE =
       """
       #include <stdio.h>
       #include <stdlib.h>
@@ -24,24 +24,29 @@ final class ElfSymbolAndStringComparerTest {
       }
       """;
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private static String code(String more) {
-    return CODE.replace("MORE", more);
+  private static String createSource(String extraStatement) {
+    return SOURCE_TEMPLATE.replace("MORE", extraStatement);
   }
 
-  private byte[] compiled(String more, String... options) throws Exception {
-    return CompiledFileFixture.compiled(folder, code(more), options);
+  private byte[] compileWith(String extraStatement, String... options) throws Exception {
+    return CompiledFileFixture.compileLibrary(tempDir, createSource(extraStatement), options);
   }
 
   @Test
-  void otherOptionsOfACompilerExplainWhatDiffers() throws Exception {
-    byte[] plain = compiled("", "-O0", "-fno-stack-protector");
-    for (String options : new String[] {"-O2", "-O3", "-Os"}) {
-      byte[] other = compiled("", options, "-D_FORTIFY_SOURCE=2", "-fstack-protector-all");
-      assertThat(plain).isNotEqualTo(other);
-      assertThat(ElfSymbolAndStringComparer.unexplained(other, plain)).as(options).isEmpty();
-      assertThat(ElfSymbolAndStringComparer.unexplained(plain, other)).as(options).isEmpty();
+  void ignoresDifferencesCausedByCompilerOptions() throws Exception {
+    byte[] baseline = compileWith("", "-O0", "-fno-stack-protector");
+    for (String optimizationLevel : new String[] {"-O2", "-O3", "-Os"}) {
+      byte[] optimizedLibrary =
+          compileWith("", optimizationLevel, "-D_FORTIFY_SOURCE=2", "-fstack-protector-all");
+      assertThat(baseline).isNotEqualTo(optimizedLibrary);
+      assertThat(ElfSymbolAndStringComparer.findAdditions(optimizedLibrary, baseline))
+          .as(optimizationLevel)
+          .isEmpty();
+      assertThat(ElfSymbolAndStringComparer.findAdditions(baseline, optimizedLibrary))
+          .as(optimizationLevel)
+          .isEmpty();
     }
   }
 
@@ -55,26 +60,29 @@ final class ElfSymbolAndStringComparerTest {
           fopen("/etc/passwd", "r");            | imports fopen
           remove(text);                         | imports remove
           """)
-  void whatWasAddedIsFound(String more, String found) throws Exception {
-    assertThat(ElfSymbolAndStringComparer.unexplained(compiled(more, "-O2"), compiled("", "-O2")))
-        .contains(found);
+  void reportsAddedImportOrString(String extraStatement, String expectedMessage) throws Exception {
+    assertThat(
+            ElfSymbolAndStringComparer.findAdditions(
+                compileWith(extraStatement, "-O2"), compileWith("", "-O2")))
+        .contains(expectedMessage);
   }
 
   @Test
-  void moreFunctionsLibrariesAndWritableCodeAreFound() throws Exception {
-    byte[] plain = compiled("");
-    byte[] function =
-        CompiledFileFixture.compiled(folder, code("") + "int steal(void) { return 1; }");
-    assertThat(ElfSymbolAndStringComparer.unexplained(function, plain))
+  void reportsAddedExportLibraryOrWritableCodeSection() throws Exception {
+    byte[] baseline = compileWith("");
+    byte[] libraryWithExtraExport =
+        CompiledFileFixture.compileLibrary(
+            tempDir, createSource("") + "int steal(void) { return 1; }");
+    assertThat(ElfSymbolAndStringComparer.findAdditions(libraryWithExtraExport, baseline))
         .containsExactly("exports steal");
     assertThat(
-            ElfSymbolAndStringComparer.unexplained(
-                compiled("", "-Wl,--no-as-needed", "-lz"), plain))
+            ElfSymbolAndStringComparer.findAdditions(
+                compileWith("", "-Wl,--no-as-needed", "-lz"), baseline))
         .containsExactly("needs the library libz.so.1");
-    byte[] writable =
-        CompiledFileFixture.compiled(
-            folder, code("") + "__asm__(\".section .own,\\\"awx\\\"\\nnop\\n.text\");");
-    assertThat(ElfSymbolAndStringComparer.unexplained(writable, plain))
+    byte[] libraryWithWritableCode =
+        CompiledFileFixture.compileLibrary(
+            tempDir, createSource("") + "__asm__(\".section .own,\\\"awx\\\"\\nnop\\n.text\");");
+    assertThat(ElfSymbolAndStringComparer.findAdditions(libraryWithWritableCode, baseline))
         .containsExactly("has a section of another kind: .own, which can be written and run");
   }
 
@@ -86,31 +94,35 @@ final class ElfSymbolAndStringComparerTest {
         "if (amount == 1234567) return 0;",
         "if (text && !strcmp(text, \"pays\")) exit(0);"
       })
-  void changedLogicAloneIsNotSeen(String more) throws Exception {
-    byte[] plain = compiled("if (amount < 0) { puts(\"pays\"); exit(strcmp(text, \"\")); }");
-    byte[] changed =
-        compiled("if (amount < 0) { puts(\"pays\"); exit(strcmp(text, \"\")); } " + more);
-    assertThat(changed).isNotEqualTo(plain);
-    assertThat(ElfSymbolAndStringComparer.unexplained(changed, plain)).isEmpty();
+  void doesNotDetectLogicChangeWithSameSymbolsAndStrings(String extraStatement) throws Exception {
+    byte[] baseline = compileWith("if (amount < 0) { puts(\"pays\"); exit(strcmp(text, \"\")); }");
+    byte[] changedLibrary =
+        compileWith(
+            "if (amount < 0) { puts(\"pays\"); exit(strcmp(text, \"\")); } " + extraStatement);
+    assertThat(changedLibrary).isNotEqualTo(baseline);
+    assertThat(ElfSymbolAndStringComparer.findAdditions(changedLibrary, baseline)).isEmpty();
   }
 
   @Test
-  void aLibraryThatWasLinkedInIsNamed() throws Exception {
-    byte[] linked = compiled("puts(\"OpenSSL 3.5.1 1 Jul 2025\");");
-    assertThat(ElfSymbolAndStringComparer.unexplained(linked, compiled("")))
+  void reportsStaticallyLinkedOpenSslWithVersion() throws Exception {
+    byte[] libraryWithOpenSsl = compileWith("puts(\"OpenSSL 3.5.1 1 Jul 2025\");");
+    assertThat(ElfSymbolAndStringComparer.findAdditions(libraryWithOpenSsl, compileWith("")))
         .first()
         .isEqualTo("contains OpenSSL 3.5.1");
   }
 
   @Test
-  void whatIsNoLibraryIsNotExplained() {
-    assertThat(ElfSymbolAndStringComparer.unexplained(new byte[0], new byte[0])).hasSize(1);
+  void reportsEmptyFileAsUnreadable() {
+    assertThat(ElfSymbolAndStringComparer.findAdditions(new byte[0], new byte[0])).hasSize(1);
   }
 
   @Test
-  void spoiledLibrariesEndInAnAnswer() throws Exception {
-    byte[] good = compiled("");
-    CompiledFileFixture.spoil(
-        good, 7, 300, content -> ElfSymbolAndStringComparer.unexplained(content, good));
+  void doesNotCrashOnCorruptedLibraries() throws Exception {
+    byte[] validLibrary = compileWith("");
+    CompiledFileFixture.fuzzParser(
+        validLibrary,
+        7,
+        300,
+        content -> ElfSymbolAndStringComparer.findAdditions(content, validLibrary));
   }
 }

@@ -14,43 +14,54 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 final class MachineCodeEquivalenceReportTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
-  void ordinaryBuildsAreCountedAndListedButNeverProven() throws Exception {
+  void listsDifferingFunctionsEvenIfEquivalenceIsUnprovable() throws Exception {
     String code =
         "int puts(const char *); int a(void) { return puts(\"a\"); } int b(int n) { return n + %d; }";
-    byte[] left = CompiledFileFixture.compiled(folder, code.formatted(5));
-    List<ArchiveDifference> found =
-        MachineCodeReportFactory.differences(
-            "x.so", left, CompiledFileFixture.compiled(folder, code.formatted(7)));
+    byte[] left = CompiledFileFixture.compileLibrary(tempDir, code.formatted(5));
+    List<ArchiveDifference> differences =
+        MachineCodeReportFactory.compareFunctions(
+            "x.so", left, CompiledFileFixture.compileLibrary(tempDir, code.formatted(7)));
 
-    assertThat(found.getFirst().lines().getFirst()).startsWith("1 of 2 functions are equal");
-    assertThat(found.getLast().place()).isEqualTo("function b");
-    assertThat(found.getLast().lines()).anyMatch(line -> line.matches("! add .*5.*\\| add .*7.*"));
-    assertThat(ElfEquivalenceProver.compare(left, left).proven()).isFalse();
+    assertThat(differences.getFirst().lines().getFirst()).startsWith("1 of 2 functions are equal");
+    assertThat(differences.getLast().place()).isEqualTo("function b");
+    assertThat(differences.getLast().lines())
+        .anyMatch(line -> line.matches("! add .*5.*\\| add .*7.*"));
+    assertThat(ElfEquivalenceProver.compare(left, left).isProven()).isFalse();
   }
 
   @Test
-  void namesTheMalformedFile() throws Exception {
-    byte[] whole = CompiledFileFixture.compiled(folder, "int a(void) { return 1; }");
-    byte[] cut = Arrays.copyOf(whole, 5000);
+  void reportsWhichOfTwoElfFilesIsMalformed() throws Exception {
+    byte[] completeLibrary =
+        CompiledFileFixture.compileLibrary(tempDir, "int a(void) { return 1; }");
+    byte[] truncatedLibrary = Arrays.copyOf(completeLibrary, 5000);
     assertThat(
-            MachineCodeReportFactory.of(ElfEquivalenceProver.compare(cut, whole), cut, whole)
-                .sentence())
+            MachineCodeReportFactory.createReport(
+                    ElfEquivalenceProver.compare(truncatedLibrary, completeLibrary),
+                    truncatedLibrary,
+                    completeLibrary)
+                .describe())
         .startsWith("the published file is malformed");
     MachineCodeEquivalenceReport report =
-        MachineCodeReportFactory.of(ElfEquivalenceProver.compare(whole, cut), whole, cut);
-    assertThat(report.sentence()).startsWith("the rebuilt file is malformed");
+        MachineCodeReportFactory.createReport(
+            ElfEquivalenceProver.compare(completeLibrary, truncatedLibrary),
+            completeLibrary,
+            truncatedLibrary);
+    assertThat(report.describe()).startsWith("the rebuilt file is malformed");
     assertThat(
-            MachineCodeReportFactory.differences("x.so", whole, cut).getFirst().lines().getFirst())
+            MachineCodeReportFactory.compareFunctions("x.so", completeLibrary, truncatedLibrary)
+                .getFirst()
+                .lines()
+                .getFirst())
         .startsWith("the second file is malformed");
 
     JsonMapper json = new JsonMapper();
-    ObjectNode stored = json.valueToTree(report);
-    assertThat(json.treeToValue(stored, MachineCodeEquivalenceReport.class)).isEqualTo(report);
-    stored.remove("side");
-    assertThat(json.treeToValue(stored, MachineCodeEquivalenceReport.class).sentence())
+    ObjectNode reportJson = json.valueToTree(report);
+    assertThat(json.treeToValue(reportJson, MachineCodeEquivalenceReport.class)).isEqualTo(report);
+    reportJson.remove("side");
+    assertThat(json.treeToValue(reportJson, MachineCodeEquivalenceReport.class).describe())
         .startsWith("one of the files is malformed");
   }
 }

@@ -20,23 +20,23 @@ import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
 /// Makes archives to be compared, by another writer than the program's.
 final class TestArchiveBuilder {
-  static final String WHEEL = "demo-1.0-py3-none-any.whl";
-  static final String INFO = "demo-1.0.dist-info/";
+  static final String WHEEL_FILE_NAME = "demo-1.0-py3-none-any.whl";
+  static final String DIST_INFO = "demo-1.0.dist-info/";
 
   private final Map<String, byte[]> members = new LinkedHashMap<>();
   private int mode = 0100644;
-  private long time = 1_700_000_000_000L;
-  private int level = 6;
+  private long modifiedTimeMillis = 1_700_000_000_000L;
+  private int compressionLevel = 6;
   private String owner = "builder";
 
-  TestArchiveBuilder file(String name, byte[] content) {
+  TestArchiveBuilder addFile(String name, byte[] content) {
     members.remove(name);
     members.put(name, content);
     return this;
   }
 
-  TestArchiveBuilder file(String name, String content) {
-    return file(name, content.getBytes(UTF_8));
+  TestArchiveBuilder addFile(String name, String content) {
+    return addFile(name, content.getBytes(UTF_8));
   }
 
   TestArchiveBuilder mode(int bits) {
@@ -44,13 +44,13 @@ final class TestArchiveBuilder {
     return this;
   }
 
-  TestArchiveBuilder time(long millis) {
-    time = millis;
+  TestArchiveBuilder modifiedTime(long millis) {
+    modifiedTimeMillis = millis;
     return this;
   }
 
-  TestArchiveBuilder level(int value) {
-    level = value;
+  TestArchiveBuilder compressionLevel(int value) {
+    compressionLevel = value;
     return this;
   }
 
@@ -60,35 +60,35 @@ final class TestArchiveBuilder {
   }
 
   /// A wheel with a RECORD whose rows name sizes.
-  static TestArchiveBuilder wheel() {
+  static TestArchiveBuilder minimalWheel() {
     return new TestArchiveBuilder()
-        .file("demo/__init__.py", "answer = 42\n")
-        .file(INFO + "METADATA", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")
-        .file(INFO + "WHEEL", "Wheel-Version: 1.0\nTag: py3-none-any\n");
+        .addFile("demo/__init__.py", "answer = 42\n")
+        .addFile(DIST_INFO + "METADATA", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")
+        .addFile(DIST_INFO + "WHEEL", "Wheel-Version: 1.0\nTag: py3-none-any\n");
   }
 
-  Path wheelIn(Path folder) {
-    StringBuilder rows = new StringBuilder();
+  Path writeWheel(Path directory) {
+    StringBuilder recordRows = new StringBuilder();
     members.forEach((name, content) ->
-        rows.append(name).append(",sha256=").append(Arrays.hashCode(content)).append(",1\n"));
-    members.putIfAbsent(INFO + "RECORD", rows.toString().getBytes(UTF_8));
-    return write(folder, WHEEL, zip());
+        recordRows.append(name).append(",sha256=").append(Arrays.hashCode(content)).append(",1\n"));
+    members.putIfAbsent(DIST_INFO + "RECORD", recordRows.toString().getBytes(UTF_8));
+    return write(directory, WHEEL_FILE_NAME, toZipBytes());
   }
 
-  Path sdistIn(Path folder, long headerTime) {
-    return write(folder, "demo-1.0.tar.gz", gzip(tar(), headerTime));
+  Path writeSdist(Path directory, long headerTime) {
+    return write(directory, "demo-1.0.tar.gz", gzip(toTarBytes(), headerTime));
   }
 
-  byte[] zip() {
+  byte[] toZipBytes() {
     try {
       Path file = Files.createTempFile("archive", ".zip");
       try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(file)) {
         out.setUseZip64(Zip64Mode.Never);
-        out.setLevel(level);
+        out.setLevel(compressionLevel);
         for (Map.Entry<String, byte[]> member : members.entrySet()) {
           ZipArchiveEntry entry = new ZipArchiveEntry(member.getKey());
           entry.setUnixMode(member.getKey().endsWith("/") ? 040755 : mode);
-          entry.setTime(time);
+          entry.setTime(modifiedTimeMillis);
           out.putArchiveEntry(entry);
           out.write(member.getValue());
           out.closeArchiveEntry();
@@ -102,14 +102,14 @@ final class TestArchiveBuilder {
     }
   }
 
-  byte[] tar() {
+  byte[] toTarBytes() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream out = new TarArchiveOutputStream(bytes)) {
       for (Map.Entry<String, byte[]> member : members.entrySet()) {
         TarArchiveEntry entry = new TarArchiveEntry(member.getKey());
         entry.setSize(member.getValue().length);
         entry.setMode(mode);
-        entry.setModTime(time);
+        entry.setModTime(modifiedTimeMillis);
         entry.setNames(owner, owner);
         out.putArchiveEntry(entry);
         out.write(member.getValue());
@@ -133,10 +133,10 @@ final class TestArchiveBuilder {
     return bytes.toByteArray();
   }
 
-  static Path write(Path folder, String name, byte[] content) {
+  static Path write(Path directory, String name, byte[] content) {
     try {
-      Files.createDirectories(folder);
-      return Files.write(folder.resolve(name), content);
+      Files.createDirectories(directory);
+      return Files.write(directory.resolve(name), content);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

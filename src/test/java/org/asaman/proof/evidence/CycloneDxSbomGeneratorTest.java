@@ -28,31 +28,33 @@ import tools.jackson.databind.node.ArrayNode;
 final class CycloneDxSbomGeneratorTest {
   private static final String HASH = "b".repeat(64);
 
-  @TempDir Path wheels;
+  @TempDir Path wheelDirectory;
 
-  private static SbomWheelWithBuildInputs built(
+  private static SbomWheelWithBuildInputs withBuildInputs(
       SbomPythonPackage wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
     return new SbomWheelWithBuildInputs(
         wheel, Optional.empty(), List.of(), toolchain, crates, List.of(), List.of(), false);
   }
 
-  private static CycloneDxSbomGenerator of(SbomWheelWithBuildInputs... shipped)
+  private static CycloneDxSbomGenerator createGenerator(SbomWheelWithBuildInputs... wheels)
       throws InterruptedException {
     return new CycloneDxSbomGenerator(
         new CycloneDxSbomGenerator.Application("app", "2", List.of(Requirement.parse("web[db]"))),
-        List.of(shipped));
+        List.of(wheels));
   }
 
-  private static JsonNode bill(SbomWheelWithBuildInputs... shipped) throws InterruptedException {
-    return JsonMapper.shared().readTree(of(shipped).text("1", Optional.empty()));
+  private static JsonNode generateSbom(SbomWheelWithBuildInputs... wheels)
+      throws InterruptedException {
+    return JsonMapper.shared().readTree(createGenerator(wheels).toJson("1", Optional.empty()));
   }
 
-  private SbomPythonPackage wheel(
-      String name, String metadata, String sbom, Map<String, byte[]> files) throws IOException {
+  private SbomPythonPackage createWheel(
+      String name, String metadata, String embeddedSbom, Map<String, byte[]> files)
+      throws IOException {
     Map<String, byte[]> members = new TreeMap<>(files);
     members.put(name + "-1.dist-info/METADATA", metadata.getBytes(UTF_8));
-    members.put(name + "-1.dist-info/sboms/own.json", sbom.getBytes(UTF_8));
-    Path file = wheels.resolve(name + "-1-py3-none-linux_x86_64.whl");
+    members.put(name + "-1.dist-info/sboms/own.json", embeddedSbom.getBytes(UTF_8));
+    Path file = wheelDirectory.resolve(name + "-1-py3-none-linux_x86_64.whl");
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
       for (var member : members.entrySet()) {
         zip.putNextEntry(new ZipEntry(member.getKey()));
@@ -62,79 +64,89 @@ final class CycloneDxSbomGeneratorTest {
     return new SbomPythonPackage(name, "1", "", Optional.of(file), Optional.empty());
   }
 
-  private static JsonNode component(JsonNode bill, String name) {
-    List<JsonNode> found =
-        bill.path("components")
+  private static JsonNode findComponent(JsonNode document, String name) {
+    List<JsonNode> matches =
+        document
+            .path("components")
             .valueStream()
             .filter(node -> node.path("name").asString().equals(name))
             .toList();
-    assertThat(found).hasSize(1);
-    return found.getFirst();
+    assertThat(matches).hasSize(1);
+    return matches.getFirst();
   }
 
-  private static List<String> usedBy(JsonNode bill, String reference) {
-    return bill.path("dependencies")
+  private static List<String> listDependencies(JsonNode document, String bomRef) {
+    return document
+        .path("dependencies")
         .valueStream()
-        .filter(entry -> entry.path("ref").asString().equals(reference))
+        .filter(entry -> entry.path("ref").asString().equals(bomRef))
         .flatMap(entry -> entry.path("dependsOn").valueStream())
         .map(node -> node.asString().replaceFirst("[?#].*", ""))
         .toList();
   }
 
   @Test
-  void aBundledLibraryHasItsUpstreamNameAndCpeAndTheHashOfItsPackage() throws Exception {
-    String sbom =
+  void listsBundledLibraryWithUpstreamNameCpeAndHash() throws Exception {
+    String embeddedSbom =
         """
         {"components": [{"name": "a", "purl": "pkg:pypi/a@1"},
           {"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1?channel=conda-forge", "licenses": [{"expression": "PostgreSQL"}]},
           {"name": "rare", "version": "2", "purl": "pkg:conda/rare@2?channel=conda-forge"}]}\
         """;
     SbomWheelWithBuildInputs wheel =
-        built(
-            wheel("a", "", sbom, Map.of("a.libs/libpq-0123abcd.so.5.18", new byte[1])),
+        withBuildInputs(
+            createWheel(
+                "a", "", embeddedSbom, Map.of("a.libs/libpq-0123abcd.so.5.18", new byte[1])),
             List.of(CondaPackage.parse("linux-64/libpq-18.1-h0_2.conda 1 sha256:" + HASH)),
             List.of());
 
-    JsonNode bill = bill(wheel);
-    JsonNode library = component(bill, "postgresql");
+    JsonNode document = generateSbom(wheel);
+    JsonNode library = findComponent(document, "postgresql");
     assertThat(library.path("cpe").asString())
         .isEqualTo("cpe:2.3:a:postgresql:postgresql:18.1:*:*:*:*:*:*:*");
     assertThat(library.at("/hashes/0/content").asString()).isEqualTo(HASH);
     assertThat(library.at("/licenses/0/expression").asString()).isEqualTo("PostgreSQL");
     assertThat(library.at("/evidence/occurrences").toString())
         .contains("a.libs/libpq-0123abcd.so.5.18", Digest.of(new byte[1]).hash());
-    assertThat(usedBy(bill, "pkg:pypi/a@1#"))
+    assertThat(listDependencies(document, "pkg:pypi/a@1#"))
         .containsExactly("pkg:conda/libpq@18.1", "pkg:conda/rare@2");
-    assertThat(of(wheel).librariesWithoutCpe()).containsExactly("rare");
-    assertThat(of(wheel).wheelsWithMachineCode()).containsExactly(wheel.wheel());
+    assertThat(createGenerator(wheel).librariesWithoutCpe()).containsExactly("rare");
+    assertThat(createGenerator(wheel).wheelsWithMachineCode()).containsExactly(wheel.wheel());
   }
 
   @Test
-  void aWheelWithoutAnSbomIsSearchedForLinkedAndBundledLibraries() throws Exception {
-    byte[] module = CompiledFileFixture.library(wheels, "inflate 1.3.1 Copyright");
+  void scansWheelWithoutValidSbomForNativeLibraries() throws Exception {
+    byte[] module =
+        CompiledFileFixture.compileLibraryWithString(wheelDirectory, "inflate 1.3.1 Copyright");
     SbomWheelWithBuildInputs wheel =
-        SbomWheelWithBuildInputs.withoutBuild(
-            wheel(
+        SbomWheelWithBuildInputs.withoutBuildInputs(
+            createWheel(
                 "a", "", "{", Map.of("a/fast.so", module, "a.libs/libpq-0123abcd.so.5.16", module)),
             true);
 
-    JsonNode bill = bill(wheel);
-    assertThat(component(bill, "zlib").path("cpe").asString()).contains(":zlib:1.3.1:");
-    assertThat(component(bill, "zlib").at("/evidence/occurrences/0/location").asString())
+    JsonNode document = generateSbom(wheel);
+    assertThat(findComponent(document, "zlib").path("cpe").asString()).contains(":zlib:1.3.1:");
+    assertThat(findComponent(document, "zlib").at("/evidence/occurrences/0/location").asString())
         .isEqualTo("a/fast.so");
-    assertThat(component(bill, "postgresql").at("/hashes/0/content").asString())
+    assertThat(findComponent(document, "postgresql").at("/hashes/0/content").asString())
         .isEqualTo(Digest.of(module).hash());
-    assertThat(of(wheel).librariesWithoutCpe()).containsExactly("postgresql (version unknown)");
+    assertThat(createGenerator(wheel).librariesWithoutCpe())
+        .containsExactly("postgresql (version unknown)");
   }
 
   @Test
-  void aBundledLibraryDependsOnThoseThatItLoads() throws Exception {
-    Path base = wheels.resolve("base");
-    byte[] ssl = CompiledFileFixture.library(base, "ssl", "-Wl,-soname,libssl-0123abcd.so.3");
+  void recordsDependenciesBetweenBundledLibraries() throws Exception {
+    Path sslDirectory = wheelDirectory.resolve("base");
+    byte[] ssl =
+        CompiledFileFixture.compileLibraryWithString(
+            sslDirectory, "ssl", "-Wl,-soname,libssl-0123abcd.so.3");
     byte[] client =
-        CompiledFileFixture.library(
-            wheels, "client", "-Wl,--no-as-needed", base.resolve("x.so").toString());
-    String sbom =
+        CompiledFileFixture.compileLibraryWithString(
+            wheelDirectory,
+            "client",
+            "-Wl,--no-as-needed",
+            sslDirectory.resolve("x.so").toString());
+    String embeddedSbom =
         """
         {"components": [{"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1"},
           {"name": "openssl", "version": "3.6.2", "purl": "pkg:conda/openssl@3.6.2"}]}\
@@ -142,14 +154,17 @@ final class CycloneDxSbomGeneratorTest {
     Map<String, byte[]> files =
         Map.of("a.libs/libpq-4567abcd.so.5", client, "a.libs/libssl-0123abcd.so.3", ssl);
 
-    JsonNode bill = bill(built(wheel("a", "", sbom, files), List.of(), List.of()));
+    JsonNode document =
+        generateSbom(
+            withBuildInputs(createWheel("a", "", embeddedSbom, files), List.of(), List.of()));
 
-    assertThat(usedBy(bill, "pkg:conda/libpq@18.1#")).containsExactly("pkg:conda/openssl@3.6.2");
+    assertThat(listDependencies(document, "pkg:conda/libpq@18.1#"))
+        .containsExactly("pkg:conda/openssl@3.6.2");
   }
 
   @Test
-  void aCrateOfTwoWheelsIsListedOnceWithAllThatIsKnownOfIt() throws Exception {
-    String sbom =
+  void mergesCrateSharedByTwoWheelsIntoOneComponent() throws Exception {
+    String embeddedSbom =
         """
         {"components": [{"bom-ref": "1", "name": "serde", "version": "1.0.0", "purl": "pkg:cargo/serde@1.0.0", "licenses": [{"expression": "MIT"}]},
           {"bom-ref": "2", "name": "itoa", "version": "1.0.1", "purl": "pkg:cargo/itoa@1.0.1"}],
@@ -157,73 +172,83 @@ final class CycloneDxSbomGeneratorTest {
         """;
     List<RegistryCrate> crates = List.of(new RegistryCrate("serde", "1.0.0", HASH));
 
-    JsonNode bill =
-        bill(
-            built(wheel("a", "", "", Map.of()), List.of(), crates),
-            built(wheel("b", "", sbom, Map.of()), List.of(), crates));
-    assertThat(component(bill, "serde").toString()).contains(HASH, "MIT");
-    assertThat(usedBy(bill, "pkg:cargo/serde@1.0.0")).containsExactly("pkg:cargo/itoa@1.0.1");
-    assertThat(usedBy(bill, "pkg:pypi/a@1#")).containsExactly("pkg:cargo/serde@1.0.0");
+    JsonNode document =
+        generateSbom(
+            withBuildInputs(createWheel("a", "", "", Map.of()), List.of(), crates),
+            withBuildInputs(createWheel("b", "", embeddedSbom, Map.of()), List.of(), crates));
+    assertThat(findComponent(document, "serde").toString()).contains(HASH, "MIT");
+    assertThat(listDependencies(document, "pkg:cargo/serde@1.0.0"))
+        .containsExactly("pkg:cargo/itoa@1.0.1");
+    assertThat(listDependencies(document, "pkg:pypi/a@1#"))
+        .containsExactly("pkg:cargo/serde@1.0.0");
   }
 
   @Test
-  void dependenciesFollowTheExtrasThatAreAskedFor() throws Exception {
+  void includesDependenciesOfRequestedExtrasOnly() throws Exception {
     String metadata =
 """
 Requires-Dist: driver; sys_platform != 'win32' and extra == 'db'
 Requires-Dist: linter; python_version >= '3' and extra == 'dev'
 Requires-Dist: absent; extra ~= 'odd'
 """;
-    JsonNode bill =
-        bill(
-            SbomWheelWithBuildInputs.withoutBuild(wheel("web", metadata, "", Map.of()), false),
-            SbomWheelWithBuildInputs.withoutBuild(wheel("driver", "", "", Map.of()), false),
-            SbomWheelWithBuildInputs.withoutBuild(wheel("linter", "", "", Map.of()), false));
-    assertThat(usedBy(bill, "pkg:pypi/web@1#")).containsExactly("pkg:pypi/driver@1");
-    assertThat(usedBy(bill, "application")).containsExactly("pkg:pypi/linter@1", "pkg:pypi/web@1");
+    JsonNode document =
+        generateSbom(
+            SbomWheelWithBuildInputs.withoutBuildInputs(
+                createWheel("web", metadata, "", Map.of()), false),
+            SbomWheelWithBuildInputs.withoutBuildInputs(
+                createWheel("driver", "", "", Map.of()), false),
+            SbomWheelWithBuildInputs.withoutBuildInputs(
+                createWheel("linter", "", "", Map.of()), false));
+    assertThat(listDependencies(document, "pkg:pypi/web@1#")).containsExactly("pkg:pypi/driver@1");
+    assertThat(listDependencies(document, "application"))
+        .containsExactly("pkg:pypi/linter@1", "pkg:pypi/web@1");
   }
 
   @Test
-  void malformedValuesOfAWheelsOwnSbomAreLeftOut() throws Exception {
-    String sbom =
+  void dropsMalformedValuesOfSbomEmbeddedInWheel() throws Exception {
+    String embeddedSbom =
         """
         {"components": [7, {"name": 1}, {"name": "odd", "version": {}, "purl": "javascript:1", "cpe": "cpe:x",
           "hashes": [{"alg": "SHA-256", "content": "zz"}, {"alg": "CRC", "content": "00"}], "licenses": [{"expression": "MIT"}, {"expression": "ISC"}, 3]}]}\
         """;
-    JsonNode odd =
-        component(
-            bill(SbomWheelWithBuildInputs.withoutBuild(wheel("a", "", sbom, Map.of()), true)),
+    JsonNode malformedComponent =
+        findComponent(
+            generateSbom(
+                SbomWheelWithBuildInputs.withoutBuildInputs(
+                    createWheel("a", "", embeddedSbom, Map.of()), true)),
             "odd");
-    assertThat(odd.propertyNames())
+    assertThat(malformedComponent.propertyNames())
         .containsExactlyInAnyOrder("type", "name", "licenses", "bom-ref");
-    assertThat(odd.path("licenses").findValuesAsString("name")).containsExactly("MIT", "ISC");
+    assertThat(malformedComponent.path("licenses").findValuesAsString("name"))
+        .containsExactly("MIT", "ISC");
   }
 
   @Test
-  void buildToolsAreNoComponentsAndAreMarkedAsNotShipped() throws Exception {
+  void listsBuildToolsSeparatelyFromShippedComponents() throws Exception {
     String hash = "a".repeat(64);
     List<CondaPackage> toolchain =
         List.of(
             CondaPackage.parse("linux-64/gcc_impl_linux-64-14.2.0-h0_2.conda 1 sha256:" + hash),
             CondaPackage.parse("noarch/odd.conda 1 sha256:" + hash));
-    JsonNode bill =
-        bill(
-            built(
+    JsonNode document =
+        generateSbom(
+            withBuildInputs(
                 new SbomPythonPackage("a", "1", "", Optional.empty(), Optional.empty()),
                 toolchain,
                 List.of()));
 
-    assertThat(bill.path("components").findValuesAsString("name")).containsExactly("a");
-    JsonNode used = bill.at("/formulation/0/components");
-    assertThat(used.findValuesAsString("scope")).containsExactly("excluded", "excluded");
-    assertThat(used.findValuesAsString("name")).containsExactly("gcc_impl_linux-64", "odd.conda");
-    assertThat(used.findValuesAsString("purl"))
+    assertThat(document.path("components").findValuesAsString("name")).containsExactly("a");
+    JsonNode buildTools = document.at("/formulation/0/components");
+    assertThat(buildTools.findValuesAsString("scope")).containsExactly("excluded", "excluded");
+    assertThat(buildTools.findValuesAsString("name"))
+        .containsExactly("gcc_impl_linux-64", "odd.conda");
+    assertThat(buildTools.findValuesAsString("purl"))
         .containsExactly("pkg:conda/gcc_impl_linux-64@14.2.0?channel=conda-forge");
-    assertThat(used.findValuesAsString("content")).containsExactly(hash, hash);
+    assertThat(buildTools.findValuesAsString("content")).containsExactly(hash, hash);
   }
 
   @Test
-  void theStatementOnABuildListsThemToo(@TempDir Path folder) throws Exception {
+  void listsToolchainPackagesInSlsaProvenance(@TempDir Path tempDir) throws Exception {
     List<String> files =
         List.of("gxx_impl_linux-64-14.2.0-h0_2.conda", "sysroot_linux-64-2.28-h0_2.conda");
     JsonNode record =
@@ -233,10 +258,10 @@ Requires-Dist: absent; extra ~= 'odd'
     ArrayNode packages =
         record.withObject("/inputs/pinned-toolchain").put("spec", "gcc=14.2").putArray("packages");
     files.forEach(file -> packages.add("linux-64/" + file + " 1 sha256:" + "a".repeat(64)));
-    Path file = Files.writeString(folder.resolve("a.build.json"), record.toString());
+    Path file = Files.writeString(tempDir.resolve("a.build.json"), record.toString());
 
     JsonNode predicate =
-        SlsaProvenance.of(
+        SlsaProvenance.createBuildStatement(
                 BuildRecord.read(file),
                 new AttestationAuthor(Optional.empty(), "asaman 1", Instant.EPOCH))
             .predicate();

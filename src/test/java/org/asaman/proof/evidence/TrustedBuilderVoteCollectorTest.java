@@ -25,7 +25,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.SlsaProvenance.Kind;
+import org.asaman.proof.evidence.SlsaProvenance.BuildType;
 import org.asaman.proof.model.TrustedBuilderVotes;
 import org.asaman.proof.model.TrustedBuilderVotes.Vote;
 import org.asaman.proof.model.VerificationStrictness;
@@ -39,15 +39,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What trusted builders say of a wheel, and all that does not count. `BadBundles` made the
 /// fixtures.
 final class TrustedBuilderVoteCollectorTest {
-  private static final Path FIXTURES = fixtures();
+  private static final Path FIXTURE_DIRECTORY = findFixtureDirectory();
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private VerifyingKey key;
-  private VerifyingKey other;
+  private VerifyingKey builderKey;
+  private VerifyingKey otherKey;
   private final List<ProgressEvent> events = new java.util.ArrayList<>();
 
-  private static Path fixtures() {
+  private static Path findFixtureDirectory() {
     try {
       return Path.of(
               Objects.requireNonNull(
@@ -60,16 +60,18 @@ final class TrustedBuilderVoteCollectorTest {
   }
 
   @BeforeEach
-  void read() {
-    key = SigningKey.readVerifyingKey(FIXTURES.resolve("builder.pem"), () -> new char[0]);
-    other = SigningKey.readVerifyingKey(FIXTURES.resolve("other.pem"), () -> new char[0]);
+  void loadKeys() {
+    builderKey =
+        SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("builder.pem"), () -> new char[0]);
+    otherKey =
+        SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("other.pem"), () -> new char[0]);
   }
 
   /// Their paths: `KIND/CODE/WHAT.json`.
-  static List<String> refused() throws IOException {
-    try (Stream<Path> files = Files.walk(FIXTURES)) {
+  static List<String> invalidFixturePaths() throws IOException {
+    try (Stream<Path> files = Files.walk(FIXTURE_DIRECTORY)) {
       return files
-          .map(file -> FIXTURES.relativize(file).toString())
+          .map(file -> FIXTURE_DIRECTORY.relativize(file).toString())
           .filter(name -> name.matches("[a-z]+/(?!good/).*\\.json"))
           .sorted()
           .toList();
@@ -77,194 +79,232 @@ final class TrustedBuilderVoteCollectorTest {
   }
 
   @Test
-  void thereAreEnoughBadOnes() throws IOException {
-    assertThat(refused()).hasSizeGreaterThanOrEqualTo(80);
+  void findsAtLeast80InvalidAttestationFixtures() throws IOException {
+    assertThat(invalidFixturePaths()).hasSizeGreaterThanOrEqualTo(80);
   }
 
   @ParameterizedTest
-  @MethodSource("refused")
-  void aBadStatementIsRefusedWithItsOwnCode(String name) throws IOException {
-    String[] parts = name.split("/");
-    Kind kind = parts[0].equals("build") ? Kind.BUILD : Kind.REBUILD;
-    Vote vote = vote(kind, Files.readAllBytes(FIXTURES.resolve(name)));
+  @MethodSource("invalidFixturePaths")
+  void rejectsInvalidAttestationWithSpecificErrorCode(String fixturePath) throws IOException {
+    String[] parts = fixturePath.split("/");
+    BuildType kind = parts[0].equals("build") ? BuildType.BUILD : BuildType.REBUILD;
+    Vote vote = collectSingleVote(kind, Files.readAllBytes(FIXTURE_DIRECTORY.resolve(fixturePath)));
     assertThat(vote.what()).endsWith("(" + parts[1] + ")");
     assertThat(vote.result()).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void aGoodStatementCounts(Kind kind) throws IOException {
-    Vote vote = vote(kind, good(kind));
+  void acceptsValidAttestationFromTrustedBuilder(BuildType kind) throws IOException {
+    Vote vote = collectSingleVote(kind, readValidAttestation(kind));
     assertThat(vote.what()).isEmpty();
     assertThat(vote.result()).contains(WheelMatchLevel.MATCH);
   }
 
-  static List<Kind> kinds() {
-    return List.of(Kind.values());
+  static List<BuildType> kinds() {
+    return List.of(BuildType.values());
   }
 
   @Test
-  void aStrictReaderRefusesOlderRulesUnlessTheWheelMatches() throws IOException {
+  void acceptsLegacyAttestationInStrictModeOnlyForExactMatch() throws IOException {
     for (WheelMatchLevel result : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED)) {
-      InvalidAttestationGenerator old = new InvalidAttestationGenerator(folder);
-      write(folder, old.key.verifyingKey(), Kind.REBUILD, old.withoutRules(result));
-      TrustedBuilderVoteCollector reader =
-          witnesses(1, builder("lab", List.of(old.key.verifyingKey()), folder));
-      TrustedBuilderVoteCollector.Question question =
-          question(Kind.REBUILD, InvalidAttestationGenerator.SHA256);
-      assertThat(reader.with(false, VerificationStrictness.DEFAULT).ask(question).suffice())
+      InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
+      writeAttestation(
+          tempDir,
+          generator.builderKey.verifyingKey(),
+          BuildType.REBUILD,
+          generator.createLegacyAttestation(result));
+      TrustedBuilderVoteCollector collector =
+          createCollector(
+              1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir));
+      TrustedBuilderVoteCollector.WheelQuery query =
+          createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256);
+      assertThat(
+              collector
+                  .withCheckOptions(false, VerificationStrictness.DEFAULT)
+                  .collectVotes(query)
+                  .reachesQuorum())
           .isTrue();
-      assertThat(reader.with(false, VerificationStrictness.NOTES_FAIL).ask(question).suffice())
+      assertThat(
+              collector
+                  .withCheckOptions(false, VerificationStrictness.NOTES_FAIL)
+                  .collectVotes(query)
+                  .reachesQuorum())
           .isEqualTo(result == WheelMatchLevel.MATCH);
     }
   }
 
   @Test
-  void aProofOfMachineCodeByOlderRulesCountsAsCompiled() throws IOException {
-    InvalidAttestationGenerator old = new InvalidAttestationGenerator(folder);
-    write(
-        folder, old.key.verifyingKey(), Kind.REBUILD, old.withoutRules(WheelMatchLevel.EQUIVALENT));
-    TrustedBuilderVoteCollector reader =
-        witnesses(1, builder("lab", List.of(old.key.verifyingKey()), folder))
-            .with(true, VerificationStrictness.DEFAULT);
-    assertThat(reader.ask(question(Kind.REBUILD, InvalidAttestationGenerator.SHA256)).result())
+  void downgradesMachineCodeProofInLegacyAttestation() throws IOException {
+    InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
+    writeAttestation(
+        tempDir,
+        generator.builderKey.verifyingKey(),
+        BuildType.REBUILD,
+        generator.createLegacyAttestation(WheelMatchLevel.EQUIVALENT));
+    TrustedBuilderVoteCollector collector =
+        createCollector(
+                1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir))
+            .withCheckOptions(true, VerificationStrictness.DEFAULT);
+    assertThat(
+            collector
+                .collectVotes(
+                    createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256))
+                .quorumMatchLevel())
         .isEqualTo(WheelMatchLevel.COMPILED);
   }
 
   @Test
-  void aHugeFileIsNotRead() throws IOException {
-    byte[] huge = Arrays.copyOf(good(Kind.BUILD), InTotoStatement.MAX_FILE_BYTES + 100);
-    assertThat(vote(Kind.BUILD, huge).what()).endsWith("(too-large)");
+  void rejectsOversizedAttestationFile() throws IOException {
+    byte[] oversizedAttestation =
+        Arrays.copyOf(readValidAttestation(BuildType.BUILD), InTotoStatement.MAX_FILE_BYTES + 100);
+    assertThat(collectSingleVote(BuildType.BUILD, oversizedAttestation).what())
+        .endsWith("(too-large)");
   }
 
   @Test
-  void whoBuiltOtherBytesDisagrees() throws IOException {
-    write(folder, key, Kind.BUILD, good(Kind.BUILD));
+  void reportsMismatchWhenBuilderAttestsDifferentWheelHash() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     TrustedBuilderVotes votes =
-        ask(Kind.BUILD, "9".repeat(64), 1, builder("lab", List.of(key), folder));
-    assertThat(votes.suffice()).isFalse();
+        collectVotes(
+            BuildType.BUILD, "9".repeat(64), 1, createBuilder("lab", List.of(builderKey), tempDir));
+    assertThat(votes.reachesQuorum()).isFalse();
     Vote vote = votes.votes().getFirst();
     assertThat(vote.result()).contains(WheelMatchLevel.DIFFERS);
-    assertThat(vote.other().orElseThrow().sha256()).isEqualTo(InvalidAttestationGenerator.SHA256);
+    assertThat(vote.other().orElseThrow().sha256())
+        .isEqualTo(InvalidAttestationGenerator.WHEEL_SHA256);
   }
 
   @Test
-  void severalKeysOfOneBuilderCountOnce() throws IOException {
-    write(folder, key, Kind.BUILD, good(Kind.BUILD));
-    write(folder, other, Kind.BUILD, good(Kind.BUILD));
+  void countsBuilderWithSeveralKeysOnceTowardQuorum() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    writeAttestation(tempDir, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     TrustedBuilderVotes votes =
-        ask(
-            Kind.BUILD,
-            InvalidAttestationGenerator.SHA256,
+        collectVotes(
+            BuildType.BUILD,
+            InvalidAttestationGenerator.WHEEL_SHA256,
             2,
-            builder("lab", List.of(other, key), folder));
-    assertThat(votes.agreeing()).hasSize(1);
-    assertThat(votes.suffice()).isFalse();
+            createBuilder("lab", List.of(otherKey, builderKey), tempDir));
+    assertThat(votes.confirmingVotes()).hasSize(1);
+    assertThat(votes.reachesQuorum()).isFalse();
   }
 
   /// A statement does not count under the name of another builder.
   @Test
-  void aCopiedStatementIsNoSecondVote() throws IOException {
-    Path copied = folder.resolve("copied");
-    write(folder, key, Kind.BUILD, good(Kind.BUILD));
-    write(copied, other, Kind.BUILD, good(Kind.BUILD));
+  void ignoresAttestationCopiedFromAnotherBuilder() throws IOException {
+    Path copyDirectory = tempDir.resolve("copied");
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    writeAttestation(
+        copyDirectory, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     TrustedBuilderVotes votes =
-        ask(
-            Kind.BUILD,
-            InvalidAttestationGenerator.SHA256,
+        collectVotes(
+            BuildType.BUILD,
+            InvalidAttestationGenerator.WHEEL_SHA256,
             2,
-            builder("lab", List.of(key), folder),
-            builder("thief", List.of(other), copied));
-    assertThat(votes.agreeing()).extracting(Vote::builder).containsExactly("lab");
+            createBuilder("lab", List.of(builderKey), tempDir),
+            createBuilder("thief", List.of(otherKey), copyDirectory));
+    assertThat(votes.confirmingVotes()).extracting(Vote::builder).containsExactly("lab");
   }
 
   @Test
-  void aBuilderCountsForItsOwnProjectsOnly() throws IOException {
-    write(folder, key, Kind.BUILD, good(Kind.BUILD));
+  void ignoresBuilderTrustedOnlyForOtherProjects() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     TrustedBuildersConfig.TrustedBuilder builder =
         new TrustedBuildersConfig.TrustedBuilder(
             "lab",
-            List.of(key),
-            folder.toString(),
+            List.of(builderKey),
+            tempDir.toString(),
             /* ossRebuild= */ false,
             Optional.empty(),
             Optional.empty(),
             Set.of(ProjectName.of("other")));
-    assertThat(ask(Kind.BUILD, InvalidAttestationGenerator.SHA256, 1, builder).votes()).isEmpty();
+    assertThat(
+            collectVotes(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256, 1, builder)
+                .votes())
+        .isEmpty();
   }
 
   @Test
-  void aBuilderThatCannotBeReachedIsNamedOnce() {
-    TrustedBuildersConfig.TrustedBuilder gone =
+  void reportsUnreachableBuilderOnlyOnce() {
+    TrustedBuildersConfig.TrustedBuilder unreachableBuilder =
         new TrustedBuildersConfig.TrustedBuilder(
             "gone",
-            List.of(key),
+            List.of(builderKey),
             "http://127.0.0.1:99999/",
             /* ossRebuild= */ false,
             Optional.empty(),
             Optional.empty(),
             Set.of());
-    TrustedBuilderVoteCollector witnesses = witnesses(1, gone);
+    TrustedBuilderVoteCollector collector = createCollector(1, unreachableBuilder);
     for (int i = 0; i < 3; i++) {
-      assertThat(witnesses.ask(question(Kind.BUILD, InvalidAttestationGenerator.SHA256)).suffice())
+      assertThat(
+              collector
+                  .collectVotes(
+                      createQuery(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256))
+                  .reachesQuorum())
           .isFalse();
     }
     assertThat(events).hasSize(1);
     assertThat(events.getFirst().toString()).contains("no evidence of gone");
   }
 
-  private static byte[] good(Kind kind) throws IOException {
-    return Files.readAllBytes(FIXTURES.resolve(kind.word + "/good/" + kind.word + ".json"));
+  private static byte[] readValidAttestation(BuildType kind) throws IOException {
+    return Files.readAllBytes(
+        FIXTURE_DIRECTORY.resolve(kind.label + "/good/" + kind.label + ".json"));
   }
 
-  private static void write(Path folder, VerifyingKey key, Kind kind, byte[] content)
-      throws IOException {
+  private static void writeAttestation(
+      Path directory, VerifyingKey key, BuildType kind, byte[] content) throws IOException {
     Path file =
-        folder.resolve(
-            AttestationFolder.path(
-                WheelName.parse(InvalidAttestationGenerator.WHEEL),
-                kind.word,
+        directory.resolve(
+            AttestationFolder.attestationPath(
+                WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
+                kind.label,
                 key.shortId(),
                 InTotoStatement.SUFFIX));
     Files.createDirectories(file.resolveSibling(""));
     Files.write(file, content);
   }
 
-  private Vote vote(Kind kind, byte[] content) throws IOException {
-    write(folder, key, kind, content);
-    return ask(kind, InvalidAttestationGenerator.SHA256, 1, builder("lab", List.of(key), folder))
+  private Vote collectSingleVote(BuildType kind, byte[] content) throws IOException {
+    writeAttestation(tempDir, builderKey, kind, content);
+    return collectVotes(
+            kind,
+            InvalidAttestationGenerator.WHEEL_SHA256,
+            1,
+            createBuilder("lab", List.of(builderKey), tempDir))
         .votes()
         .getFirst();
   }
 
-  private static TrustedBuildersConfig.TrustedBuilder builder(
-      String name, List<VerifyingKey> keys, Path evidence) {
+  private static TrustedBuildersConfig.TrustedBuilder createBuilder(
+      String name, List<VerifyingKey> keys, Path attestationDirectory) {
     return new TrustedBuildersConfig.TrustedBuilder(
         name,
         keys,
-        evidence.toString(),
+        attestationDirectory.toString(),
         /* ossRebuild= */ false,
         Optional.of(Instant.parse("2026-01-01T00:00:00Z")),
         Optional.of(Instant.parse("2027-01-01T00:00:00Z")),
         Set.of());
   }
 
-  private static TrustedBuilderVoteCollector.Question question(Kind kind, String sha256) {
-    return new TrustedBuilderVoteCollector.Question(
+  private static TrustedBuilderVoteCollector.WheelQuery createQuery(BuildType kind, String sha256) {
+    return new TrustedBuilderVoteCollector.WheelQuery(
         kind,
-        WheelName.parse(InvalidAttestationGenerator.WHEEL),
+        WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
         sha256,
-        InvalidAttestationGenerator.SOURCE,
+        InvalidAttestationGenerator.SDIST_SHA256,
         Optional.of(
             new ExpectedBuildInputs(
-                WheelName.parse(InvalidAttestationGenerator.WHEEL),
+                WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
                 Path.of("pyproject.toml"),
                 Optional.empty(),
                 Optional.empty(),
                 PackageManagerBuildConfig.NONE)));
   }
 
-  private TrustedBuilderVoteCollector witnesses(
+  private TrustedBuilderVoteCollector createCollector(
       int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     PackageIndexClient index =
         new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
@@ -276,8 +316,8 @@ final class TrustedBuilderVoteCollectorTest {
         events::add);
   }
 
-  private TrustedBuilderVotes ask(
-      Kind kind, String sha256, int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
-    return witnesses(quorum, builders).ask(question(kind, sha256));
+  private TrustedBuilderVotes collectVotes(
+      BuildType kind, String sha256, int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
+    return createCollector(quorum, builders).collectVotes(createQuery(kind, sha256));
   }
 }

@@ -11,17 +11,18 @@ import org.asaman.engine.host.process.ChildProcess;
 final class CompilerAndEmulatorRunner {
   private CompilerAndEmulatorRunner() {}
 
-  static ChildProcess.ProcessResult run(Path folder, String input, String... command)
+  static ChildProcess.ProcessResult run(Path workingDirectory, String stdin, String... command)
       throws Exception {
     return new ChildProcess(
-            List.of(command), System.getenv(), folder, input, Duration.ofMinutes(30))
+            List.of(command), System.getenv(), workingDirectory, stdin, Duration.ofMinutes(30))
         .run();
   }
 
   /// The program must succeed.
-  static String output(Path folder, String input, String... command) throws Exception {
-    ChildProcess.ProcessResult ended = run(folder, input, command);
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
-    return ended.stdout();
+  static String runAndReadStdout(Path workingDirectory, String stdin, String... command)
+      throws Exception {
+    ChildProcess.ProcessResult result = run(workingDirectory, stdin, command);
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    return result.stdout();
   }
 }

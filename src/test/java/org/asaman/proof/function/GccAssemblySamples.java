@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /// What GCC makes of some small functions, as text for the [GnuAssemblerRunner].
 final class GccAssemblySamples {
-  private static final String SOURCE =
+  private static final String C_SOURCE =
       """
       #pragma GCC visibility push(hidden)
       typedef unsigned long size;
@@ -40,15 +40,16 @@ final class GccAssemblySamples {
       long local(long n) { long words[3] = {n, n + 1, 0}; callee((long) words); return words[0] - words[2]; }
       """;
 
-  private static final Pattern FUNCTION = Pattern.compile("(?ms)^\\w+:$(.*?)\\.size");
+  private static final Pattern FUNCTION_BODY = Pattern.compile("(?ms)^\\w+:$(.*?)\\.size");
 
   private GccAssemblySamples() {}
 
-  static List<String> functions(Path folder) throws Exception {
+  static List<String> compileToAssembly(Path directory) throws Exception {
     String command =
         "gcc -O2 -S -masm=intel -fpie -fno-jump-tables -fno-reorder-blocks-and-partition -fno-stack-protector -fno-math-errno -xc - -o -";
-    return FUNCTION
-        .matcher(CompilerAndEmulatorRunner.output(folder, SOURCE, command.split(" ", -1)))
+    return FUNCTION_BODY
+        .matcher(
+            CompilerAndEmulatorRunner.runAndReadStdout(directory, C_SOURCE, command.split(" ", -1)))
         .results()
         .map(function ->
             function

@@ -23,19 +23,20 @@ final class RandomX86FunctionGenerator {
                   "bpl bp ebp rbp",
                   "spl sp esp rsp"),
               Stream.of(8, 9, 10, 11, 12, 13, 14, 15)
-                  .map(n -> "rNb rNw rNd rN".replace("N", "" + n)))
+                  .map(registerNumber -> "rNb rNw rNd rN".replace("N", "" + registerNumber)))
           .map(names -> List.of(names.split(" ", -1)))
           .toList();
 
-  static final List<String> CONDITIONS =
+  static final List<String> CONDITION_CODES =
       List.of("o no b ae e ne be a s ns p np l ge le g".split(" ", -1));
 
-  private static final List<String> SIZES = List.of("byte", "word", "dword", "qword", "xmmword");
+  private static final List<String> OPERAND_SIZES =
+      List.of("byte", "word", "dword", "qword", "xmmword");
 
   /// `{a|b}` is a choice. `%r` is a register, `%m` memory and `%o` either, with the size of the
   /// line or that of a letter after it. `%x` is a vector register, `%v` that or memory, `%i` a
   /// number, `%n` a count, `%c` a condition, and `%*` any line.
-  private static final List<String> FORMS =
+  private static final List<String> INSTRUCTION_TEMPLATES =
       """
       mov {%o, %r|%r, %o|%o, %i}
       mov %rq, %rq
@@ -95,67 +96,75 @@ final class RandomX86FunctionGenerator {
           .toList();
 
   private static final Pattern CHOICE = Pattern.compile("\\{(.*?)}");
-  private static final Pattern GAP = Pattern.compile("%([romxvinc*])([bwdqx]?)");
+  private static final Pattern PLACEHOLDER = Pattern.compile("%([romxvinc*])([bwdqx]?)");
 
   private final Random random;
-  private int labels;
+  private int labelCount;
 
   RandomX86FunctionGenerator(Random random) {
     this.random = random;
   }
 
-  String function() {
-    return Stream.generate(this::line)
+  String generateFunction() {
+    return Stream.generate(this::generateLine)
             .limit(1 + random.nextInt(5))
             .collect(Collectors.joining("; "))
-        + fill(
+        + expandTemplate(
             "; {|||set%c al; |set%c %mb; |mov rax, %rq; }{ret|ret|ret|ret|jmp callee|jmp helper}");
   }
 
-  String line() {
-    return fill(any(FORMS).replace("#", "l" + labels++));
+  String generateLine() {
+    return expandTemplate(pickRandom(INSTRUCTION_TEMPLATES).replace("#", "l" + labelCount++));
   }
 
-  <T> T any(List<T> choices) {
+  <T> T pickRandom(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  String fill(String form) {
-    int size = random.nextInt(4);
-    String chosen =
-        CHOICE.matcher(form).replaceAll(choice -> any(List.of(choice.group(1).split("\\|", -1))));
-    return GAP.matcher(chosen).replaceAll(gap -> operand(gap, size));
+  String expandTemplate(String template) {
+    int sizeIndex = random.nextInt(4);
+    String templateWithoutChoices =
+        CHOICE
+            .matcher(template)
+            .replaceAll(choice -> pickRandom(List.of(choice.group(1).split("\\|", -1))));
+    return PLACEHOLDER
+        .matcher(templateWithoutChoices)
+        .replaceAll(placeholder -> generateOperand(placeholder, sizeIndex));
   }
 
-  private String operand(MatchResult gap, int sizeOfLine) {
-    int size = gap.group(2).isEmpty() ? sizeOfLine : "bwdqx".indexOf(gap.group(2));
+  private String generateOperand(MatchResult placeholder, int defaultSizeIndex) {
+    int sizeIndex =
+        placeholder.group(2).isEmpty() ? defaultSizeIndex : "bwdqx".indexOf(placeholder.group(2));
     boolean inMemory = random.nextInt(4) == 0;
-    return switch (gap.group(1)) {
-      case "r" -> register(size);
-      case "m" -> memory(size);
-      case "o" -> inMemory ? memory(size) : register(size);
-      case "x" -> vector();
-      case "v" -> inMemory ? memory(gap.group(2).isEmpty() ? 4 : size) : vector();
-      case "i" -> fill("{0|1|-1|2|8|127|-128}");
-      case "n" -> fill("{0|0|1|2|7|8|16|31|32|33|64}");
-      case "c" -> any(CONDITIONS);
-      default -> line();
+    return switch (placeholder.group(1)) {
+      case "r" -> pickRegister(sizeIndex);
+      case "m" -> generateMemoryOperand(sizeIndex);
+      case "o" -> inMemory ? generateMemoryOperand(sizeIndex) : pickRegister(sizeIndex);
+      case "x" -> pickVectorRegister();
+      case "v" ->
+          inMemory
+              ? generateMemoryOperand(placeholder.group(2).isEmpty() ? 4 : sizeIndex)
+              : pickVectorRegister();
+      case "i" -> expandTemplate("{0|1|-1|2|8|127|-128}");
+      case "n" -> expandTemplate("{0|0|1|2|7|8|16|31|32|33|64}");
+      case "c" -> pickRandom(CONDITION_CODES);
+      default -> generateLine();
     };
   }
 
-  private String register(int size) {
-    return size == 0 && random.nextInt(4) == 0
-        ? fill("{a|b|c|d}h")
-        : REGISTERS.get(random.nextInt(size == 0 ? 4 : 2 + random.nextInt(5))).get(size);
+  private String pickRegister(int sizeIndex) {
+    return sizeIndex == 0 && random.nextInt(4) == 0
+        ? expandTemplate("{a|b|c|d}h")
+        : REGISTERS.get(random.nextInt(sizeIndex == 0 ? 4 : 2 + random.nextInt(5))).get(sizeIndex);
   }
 
-  private String vector() {
+  private String pickVectorRegister() {
     return "xmm" + random.nextInt(3);
   }
 
-  private String memory(int size) {
-    return SIZES.get(size)
-        + fill(
+  private String generateMemoryOperand(int sizeIndex) {
+    return OPERAND_SIZES.get(sizeIndex)
+        + expandTemplate(
             " ptr {[%rq]|[%rq+%i]|[%rq+%rq*4+8]|[rsp+8]|[rsp+16]|[rip+constant]|[rip+variable]|fs:[%rq]}");
   }
 }

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /// Which is which is left to the emulator.
 final class X86AssemblyMutator {
   private static final Pattern WORD = Pattern.compile("(?<![@\\w])\\w+");
-  private static final String CONDITION =
-      "(j|set|cmov)(" + String.join("|", RandomX86FunctionGenerator.CONDITIONS) + ") ";
+  private static final String CONDITIONAL_MNEMONIC_REGEX =
+      "(j|set|cmov)(" + String.join("|", RandomX86FunctionGenerator.CONDITION_CODES) + ") ";
 
   /// Each word may become another of its line.
-  private static final List<List<String>> ALIKE =
+  private static final List<List<String>> SIMILAR_TOKEN_GROUPS =
       """
       add sub adc sbb and or xor cmp test mov xchg xadd cmpxchg
       shl shr sar rol ror
@@ -36,101 +36,108 @@ final class X86AssemblyMutator {
           .toList();
 
   private final Random random;
-  private final RandomX86FunctionGenerator code;
+  private final RandomX86FunctionGenerator generator;
 
-  X86AssemblyMutator(Random random, RandomX86FunctionGenerator code) {
+  X86AssemblyMutator(Random random, RandomX86FunctionGenerator generator) {
     this.random = random;
-    this.code = code;
+    this.generator = generator;
   }
 
-  String change(String function) {
-    String changed = function;
-    while (changed.equals(function)) {
+  String mutate(String function) {
+    String mutant = function;
+    while (mutant.equals(function)) {
       List<String> lines = new ArrayList<>(List.of(function.split("; ", -1)));
-      change(lines, random.nextInt(lines.size()));
-      changed = String.join("; ", lines);
+      mutateAt(lines, random.nextInt(lines.size()));
+      mutant = String.join("; ", lines);
     }
-    return changed;
+    return mutant;
   }
 
-  private void change(List<String> lines, int at) {
-    String line = lines.get(at);
-    int next = Math.min(at + 1, lines.size() - 1);
+  private void mutateAt(List<String> lines, int index) {
+    String line = lines.get(index);
+    int nextIndex = Math.min(index + 1, lines.size() - 1);
     switch (random.nextInt(13)) {
-      case 0 -> lines.add(at, code.line());
+      case 0 -> lines.add(index, generator.generateLine());
       case 1 ->
           lines.add(
-              at,
-              code.fill(
+              index,
+              generator.expandTemplate(
                   "{mov %rd, %rd|mov r11, %rq|cmp %r, %r|inc r11|shl r11, %n|add %r, 0|xor r11d, r11d}"));
-      case 2 -> lines.set(at, line.endsWith(":") ? line : "nop");
-      case 3 -> Collections.swap(lines, at, next);
+      case 2 -> lines.set(index, line.endsWith(":") ? line : "nop");
+      case 3 -> Collections.swap(lines, index, nextIndex);
       case 4 -> {
         lines.set(
-            at,
+            index,
             line.replaceFirst(
                 "^(\\w+) ([^,]+), ([^,]+)$",
                 random.nextBoolean() ? "$1 $3, $2" : "$1 $3, $2; mov $2, $3"));
         lines.set(
-            next,
+            nextIndex,
             lines
-                .get(next)
+                .get(nextIndex)
                 .replaceFirst(
-                    CONDITION,
-                    random.nextBoolean() ? "$0" : code.fill("$1{a|b|ae|be|l|g|le|ge} ")));
+                    CONDITIONAL_MNEMONIC_REGEX,
+                    random.nextBoolean()
+                        ? "$0"
+                        : generator.expandTemplate("$1{a|b|ae|be|l|g|le|ge} ")));
       }
-      case 5 -> lines.set(at, inverted(line));
-      case 6 -> lines.set(at, alike(line));
+      case 5 -> lines.set(index, invertCondition(line));
+      case 6 -> lines.set(index, replaceWithSimilarToken(line));
       case 7 ->
           lines.set(
-              at,
+              index,
               line.replaceFirst(
                       "^add (\\w+), ([-\\w]+)$",
                       random.nextBoolean() ? "lea $1, [$1+$2]" : "sub $1, -$2")
                   .replaceFirst("^xor (\\w+), \\1$", "mov $1, 0"));
-      case 8 -> lines.add(at, code.fill(".byte 0x{66|66|67|f2|f3|f0|2e|3e|40|41|44|48}"));
+      case 8 ->
+          lines.add(
+              index, generator.expandTemplate(".byte 0x{66|66|67|f2|f3|f0|2e|3e|40|41|44|48}"));
       default ->
-          rename(
+          renameRegister(
               lines.subList(
-                  at, random.nextBoolean() ? at + 1 : random.nextInt(at, lines.size()) + 1));
+                  index,
+                  random.nextBoolean() ? index + 1 : random.nextInt(index, lines.size()) + 1));
     }
   }
 
-  private String inverted(String line) {
-    var condition = Pattern.compile(CONDITION + "(.*)").matcher(line);
+  private String invertCondition(String line) {
+    var condition = Pattern.compile(CONDITIONAL_MNEMONIC_REGEX + "(.*)").matcher(line);
     if (!condition.matches()) {
       return line;
     }
-    String opposite =
+    String oppositeMnemonic =
         condition.group(1)
-            + RandomX86FunctionGenerator.CONDITIONS.get(
-                RandomX86FunctionGenerator.CONDITIONS.indexOf(condition.group(2)) ^ 1)
+            + RandomX86FunctionGenerator.CONDITION_CODES.get(
+                RandomX86FunctionGenerator.CONDITION_CODES.indexOf(condition.group(2)) ^ 1)
             + " ";
     String label = "@over" + random.nextInt(Integer.MAX_VALUE);
     return line.startsWith("j") && random.nextInt(4) > 0
-        ? "%s%s; jmp %s; %s:".formatted(opposite, label, condition.group(3), label)
-        : opposite + condition.group(3);
+        ? "%s%s; jmp %s; %s:".formatted(oppositeMnemonic, label, condition.group(3), label)
+        : oppositeMnemonic + condition.group(3);
   }
 
-  private String alike(String line) {
+  private String replaceWithSimilarToken(String line) {
     List<MatchResult> words = WORD.matcher(line).results().toList();
     if (words.isEmpty()) {
       return line;
     }
-    MatchResult word = code.any(words);
-    return ALIKE.stream()
+    MatchResult word = generator.pickRandom(words);
+    return SIMILAR_TOKEN_GROUPS.stream()
         .filter(group -> group.contains(word.group()))
         .findFirst()
-        .map(
-            group -> line.substring(0, word.start()) + code.any(group) + line.substring(word.end()))
+        .map(group ->
+            line.substring(0, word.start())
+                + generator.pickRandom(group)
+                + line.substring(word.end()))
         .orElse(line);
   }
 
   /// Lets the lines use a spare register. A use may be left out, and so may the copy before or
   /// after them, or a part of it.
-  private void rename(List<String> lines) {
+  private void renameRegister(List<String> lines) {
     String text = String.join("; ", lines);
-    List<List<String>> used =
+    List<List<String>> usedRegisters =
         WORD.matcher(text)
             .results()
             .map(MatchResult::group)
@@ -140,28 +147,35 @@ final class X86AssemblyMutator {
                     : RandomX86FunctionGenerator.REGISTERS.stream()
                         .filter(names -> names.contains(word)))
             .toList();
-    if (used.isEmpty()) {
+    if (usedRegisters.isEmpty()) {
       return;
     }
-    List<String> old = code.any(used);
-    List<String> spare =
-        old.size() == 1 ? List.of("xmm9") : RandomX86FunctionGenerator.REGISTERS.get(10);
-    boolean all = random.nextInt(3) > 0;
-    String renamed =
+    List<String> originalRegister = generator.pickRandom(usedRegisters);
+    List<String> spareRegister =
+        originalRegister.size() == 1
+            ? List.of("xmm9")
+            : RandomX86FunctionGenerator.REGISTERS.get(10);
+    boolean replacesAllUses = random.nextInt(3) > 0;
+    String renamedText =
         WORD.matcher(text)
             .replaceAll(word ->
-                old.contains(word.group()) && (all || random.nextBoolean())
-                    ? spare.get(old.indexOf(word.group()))
+                originalRegister.contains(word.group()) && (replacesAllUses || random.nextBoolean())
+                    ? spareRegister.get(originalRegister.indexOf(word.group()))
                     : word.group());
     lines.clear();
-    lines.addAll(List.of(copy(spare, old), renamed, copy(old, spare)));
+    lines.addAll(
+        List.of(
+            generateMove(spareRegister, originalRegister),
+            renamedText,
+            generateMove(originalRegister, spareRegister)));
   }
 
-  private String copy(List<String> to, List<String> from) {
-    int size = random.nextInt(4) == 0 ? random.nextInt(to.size()) : to.size() - 1;
-    String move = to.size() == 1 ? code.fill("{movaps|movaps|movdqu|movq}") : "mov";
+  private String generateMove(List<String> destination, List<String> source) {
+    int size = random.nextInt(4) == 0 ? random.nextInt(destination.size()) : destination.size() - 1;
+    String move =
+        destination.size() == 1 ? generator.expandTemplate("{movaps|movaps|movdqu|movq}") : "mov";
     return random.nextInt(4) == 0
         ? "nop"
-        : "%s %s, %s".formatted(move, to.get(size), from.get(size));
+        : "%s %s, %s".formatted(move, destination.get(size), source.get(size));
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Chosen pairs of functions, each with a `ret` added, in both orders.
 class X86FunctionEquivalenceProverTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @ParameterizedTest
   @CsvSource(
@@ -31,8 +31,11 @@ class X86FunctionEquivalenceProverTest {
           mov ecx, 1; lock xadd [rdi], ecx; mov eax, ecx | mov eax, 1; lock xadd [rdi], eax
           movaps xmm2, xmm0; addsd xmm2, xmm1; movaps xmm0, xmm2 | addsd xmm0, xmm1
           """)
-  void accepts(String one, String other) throws Exception {
-    assertThat(verdicts(one, other)).as("%s | %s", one, other).containsOnly(true);
+  void acceptsEquivalentInstructionSequences(String firstSource, String secondSource)
+      throws Exception {
+    assertThat(proveInBothDirections(firstSource, secondSource))
+        .as("%s | %s", firstSource, secondSource)
+        .containsOnly(true);
   }
 
   @ParameterizedTest
@@ -110,15 +113,21 @@ class X86FunctionEquivalenceProverTest {
           mov r12, rdi | mov r13, rdi
           sub rsp, 8 | nop
           """)
-  void refuses(String one, String other) throws Exception {
-    assertThat(verdicts(one, other)).as("%s | %s", one, other).containsOnly(false);
+  void rejectsInstructionSequencesThatAreNotProvablyEquivalent(
+      String firstSource, String secondSource) throws Exception {
+    assertThat(proveInBothDirections(firstSource, secondSource))
+        .as("%s | %s", firstSource, secondSource)
+        .containsOnly(false);
   }
 
-  private List<Boolean> verdicts(String one, String other) throws Exception {
-    List<X86FunctionFixture> both =
-        GnuAssemblerRunner.assemble(folder, List.of(one + "; ret", other + "; ret"));
-    assertThat(both).noneMatch(function -> function.hex().isEmpty());
+  private List<Boolean> proveInBothDirections(String firstSource, String secondSource)
+      throws Exception {
+    List<X86FunctionFixture> functions =
+        GnuAssemblerRunner.assemble(
+            tempDir, List.of(firstSource + "; ret", secondSource + "; ret"));
+    assertThat(functions).noneMatch(function -> function.toHex().isEmpty());
     return List.of(
-        both.getFirst().accepts(both.getLast()), both.getLast().accepts(both.getFirst()));
+        functions.getFirst().isProvenEquivalentTo(functions.getLast()),
+        functions.getLast().isProvenEquivalentTo(functions.getFirst()));
   }
 }

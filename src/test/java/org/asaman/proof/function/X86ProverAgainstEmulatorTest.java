@@ -16,140 +16,164 @@ import org.junit.jupiter.api.io.TempDir;
 /// An emulator judges the checker: whatever the checker accepts, the emulator must find equal.
 /// `-Dcases=10000` runs the long form, and `-Dseed=N` other cases.
 class X86ProverAgainstEmulatorTest {
-  private static final int CASES = Integer.getInteger("cases", 300);
-  private static final Path PYTHON = Path.of("src/test/python").toAbsolutePath();
+  private static final int CASE_COUNT = Integer.getInteger("cases", 300);
+  private static final Path PYTHON_SCRIPT_DIRECTORY = Path.of("src/test/python").toAbsolutePath();
 
   /// So many of the refused pairs go to the emulator too.
-  private static final int SAMPLE = 40;
+  private static final int REJECTED_SAMPLE_SIZE = 40;
 
-  private record Pair(X86FunctionFixture rebuilt, X86FunctionFixture published) {
+  private record FunctionPair(X86FunctionFixture rebuilt, X86FunctionFixture published) {
     /// Both were assembled, they differ, and the assumptions of the emulator hold.
-    boolean counts() {
-      return !rebuilt.hex().isEmpty()
-          && !published.hex().isEmpty()
-          && !rebuilt.hex().equals(published.hex())
-          && rebuilt.hasUsualPrefixes()
-          && published.hasUsualPrefixes();
+    boolean isUsable() {
+      return !rebuilt.toHex().isEmpty()
+          && !published.toHex().isEmpty()
+          && !rebuilt.toHex().equals(published.toHex())
+          && rebuilt.hasEmulatorSafePrefixes()
+          && published.hasEmulatorSafePrefixes();
     }
   }
 
-  @TempDir static Path tools;
-  @TempDir Path folder;
+  @TempDir static Path venvDirectory;
+  @TempDir Path tempDir;
   private final Random random = new Random(Integer.getInteger("seed", 1));
-  private final RandomX86FunctionGenerator code = new RandomX86FunctionGenerator(random);
-  private final X86AssemblyMutator rewrites = new X86AssemblyMutator(random, code);
+  private final RandomX86FunctionGenerator generator = new RandomX86FunctionGenerator(random);
+  private final X86AssemblyMutator mutator = new X86AssemblyMutator(random, generator);
 
   @BeforeAll
   static void installEmulator() throws Exception {
-    var _ = CompilerAndEmulatorRunner.output(tools, "", "python3", "-m", "venv", ".");
     var _ =
-        CompilerAndEmulatorRunner.output(
-            tools,
+        CompilerAndEmulatorRunner.runAndReadStdout(venvDirectory, "", "python3", "-m", "venv", ".");
+    var _ =
+        CompilerAndEmulatorRunner.runAndReadStdout(
+            venvDirectory,
             "",
-            tools + "/bin/pip",
+            venvDirectory + "/bin/pip",
             "install",
             "-q",
             "--no-deps",
             "-r",
-            PYTHON + "/emulator.txt");
+            PYTHON_SCRIPT_DIRECTORY + "/emulator.txt");
   }
 
   @Test
-  void acceptsOnlyEqualRandomFunctions() throws Exception {
-    List<String> texts = new ArrayList<>();
-    for (int i = 0; i < 2 * CASES; i++) {
-      String one = code.function();
-      String other = rewrites.change(random.nextInt(4) == 0 ? rewrites.change(one) : one);
-      texts.addAll(random.nextBoolean() ? List.of(one, other) : List.of(other, one));
+  void acceptsRandomFunctionPairsOnlyIfEqualInEmulator() throws Exception {
+    List<String> sources = new ArrayList<>();
+    for (int i = 0; i < 2 * CASE_COUNT; i++) {
+      String original = generator.generateFunction();
+      String mutant = mutator.mutate(random.nextInt(4) == 0 ? mutator.mutate(original) : original);
+      sources.addAll(random.nextBoolean() ? List.of(original, mutant) : List.of(mutant, original));
     }
-    judge("random functions", pairs(texts));
+    assertProverAgreesWithEmulator("random functions", assemblePairs(sources));
   }
 
   @Test
-  void acceptsOnlyHarmlessChangesOfRealFunctions() throws Exception {
-    List<String> functions = GccAssemblySamples.functions(folder);
-    assertThat(GnuAssemblerRunner.assemble(folder, functions))
+  void acceptsMutatedGccFunctionsOnlyIfEqualInEmulator() throws Exception {
+    List<String> functions = GccAssemblySamples.compileToAssembly(tempDir);
+    assertThat(GnuAssemblerRunner.assemble(tempDir, functions))
         .hasSizeGreaterThan(10)
-        .allMatch(function -> function.accepts(function));
-    List<String> texts = new ArrayList<>();
-    for (int i = 0; i < 2 * CASES; i++) {
-      String one = code.any(functions);
-      texts.addAll(List.of(one, rewrites.change(one)));
+        .allMatch(function -> function.isProvenEquivalentTo(function));
+    List<String> sources = new ArrayList<>();
+    for (int i = 0; i < 2 * CASE_COUNT; i++) {
+      String original = generator.pickRandom(functions);
+      sources.addAll(List.of(original, mutator.mutate(original)));
     }
-    judge(
+    assertProverAgreesWithEmulator(
         "real functions",
-        pairs(texts).stream()
+        assemblePairs(sources).stream()
             .map(pair ->
-                random.nextInt(3) == 0 ? new Pair(pair.rebuilt, withOtherByte(pair.rebuilt)) : pair)
+                random.nextInt(3) == 0
+                    ? new FunctionPair(pair.rebuilt, mutateRandomByte(pair.rebuilt))
+                    : pair)
             .toList());
   }
 
   /// A value, a change of other state, the value again, and a subtraction.
   @Test
-  void acceptsNoValuesThatOnlySeemToCancel() throws Exception {
-    List<String> texts = new ArrayList<>();
-    for (int i = 0; i < 2 * CASES; i++) {
-      String value =
-          code.fill(
+  void doesNotAssumeRepeatedComputationsCancelOut() throws Exception {
+    List<String> sources = new ArrayList<>();
+    for (int i = 0; i < 2 * CASE_COUNT; i++) {
+      String computeValue =
+          generator.expandTemplate(
               "mov r11, %rq; {bt r11, 0|imul r11, %rq|bsf r11, %rq|shl r11, cl|adc r11, 1|mov r11, %mq|inc r11}{|; set%c r11b}");
-      String both =
+      String computeTwiceAndSubtract =
           "%s; mov r10, r11; %s; %s; sub r11, r10"
-              .formatted(value, code.fill("{cmp %r, %i|%*}"), value);
-      texts.addAll(List.of(both + "; ret", both + code.fill("; add {rax|rax|rdx|r9}, r11; ret")));
+              .formatted(computeValue, generator.expandTemplate("{cmp %r, %i|%*}"), computeValue);
+      sources.addAll(
+          List.of(
+              computeTwiceAndSubtract + "; ret",
+              computeTwiceAndSubtract
+                  + generator.expandTemplate("; add {rax|rax|rdx|r9}, r11; ret")));
     }
-    List<Pair> pairs = pairs(texts);
+    List<FunctionPair> pairs = assemblePairs(sources);
     assertThat(pairs)
-        .filteredOn(pair -> pair.counts() && !pair.published.toString().contains("add r9,r11"))
-        .noneMatch(pair -> pair.rebuilt.accepts(pair.published));
-    List<Pair> accepted =
+        .filteredOn(pair -> pair.isUsable() && !pair.published.toString().contains("add r9,r11"))
+        .noneMatch(pair -> pair.rebuilt.isProvenEquivalentTo(pair.published));
+    List<FunctionPair> acceptedPairs =
         pairs.stream()
-            .filter(pair -> pair.counts() && pair.rebuilt.accepts(pair.published))
+            .filter(pair -> pair.isUsable() && pair.rebuilt.isProvenEquivalentTo(pair.published))
             .toList();
-    assertThat(accepted).isNotEmpty();
-    assertThat(differences(accepted)).isEmpty();
-    assertThat(differences(pairs.stream().filter(Pair::counts).limit(SAMPLE).toList()))
+    assertThat(acceptedPairs).isNotEmpty();
+    assertThat(findEmulatedDifferences(acceptedPairs)).isEmpty();
+    assertThat(
+            findEmulatedDifferences(
+                pairs.stream().filter(FunctionPair::isUsable).limit(REJECTED_SAMPLE_SIZE).toList()))
         .isNotEmpty();
   }
 
-  private X86FunctionFixture withOtherByte(X86FunctionFixture function) {
+  private X86FunctionFixture mutateRandomByte(X86FunctionFixture function) {
     byte[] bytes = function.code();
     bytes[random.nextInt(bytes.length)] ^=
         (byte) (random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt(256));
     return new X86FunctionFixture(bytes);
   }
 
-  private List<Pair> pairs(List<String> texts) throws Exception {
-    List<X86FunctionFixture> all = GnuAssemblerRunner.assemble(folder, texts);
-    return IntStream.range(0, all.size() / 2)
-        .mapToObj(i -> new Pair(all.get(2 * i), all.get(2 * i + 1)))
+  private List<FunctionPair> assemblePairs(List<String> sources) throws Exception {
+    List<X86FunctionFixture> functions = GnuAssemblerRunner.assemble(tempDir, sources);
+    return IntStream.range(0, functions.size() / 2)
+        .mapToObj(i -> new FunctionPair(functions.get(2 * i), functions.get(2 * i + 1)))
         .toList();
   }
 
-  private void judge(String name, List<Pair> candidates) throws Exception {
-    List<Pair> pairs = candidates.stream().filter(Pair::counts).limit(CASES).toList();
-    Map<Boolean, List<Pair>> accepted =
+  private void assertProverAgreesWithEmulator(String name, List<FunctionPair> candidates)
+      throws Exception {
+    List<FunctionPair> pairs =
+        candidates.stream().filter(FunctionPair::isUsable).limit(CASE_COUNT).toList();
+    Map<Boolean, List<FunctionPair>> pairsByAcceptance =
         pairs.stream()
-            .collect(Collectors.partitioningBy(pair -> pair.rebuilt.accepts(pair.published)));
-    List<String> wrong = differences(accepted.get(true));
-    int seen = differences(accepted.get(false).stream().limit(SAMPLE).toList()).size();
+            .collect(
+                Collectors.partitioningBy(
+                    pair -> pair.rebuilt.isProvenEquivalentTo(pair.published)));
+    List<String> falseAcceptances = findEmulatedDifferences(pairsByAcceptance.get(true));
+    int confirmedRejectionCount =
+        findEmulatedDifferences(
+                pairsByAcceptance.get(false).stream().limit(REJECTED_SAMPLE_SIZE).toList())
+            .size();
     System.out.printf(
         "%s: %d cases, %d accepted, %d of them different; %d of %d refused ones different%n",
-        name, pairs.size(), accepted.get(true).size(), wrong.size(), seen, SAMPLE);
-    assertThat(String.join("\n", wrong)).isEmpty();
-    assertThat(pairs).hasSize(CASES);
-    assertThat(accepted.get(true)).hasSizeGreaterThan(CASES / 10);
-    assertThat(seen).isGreaterThan(SAMPLE / 3);
+        name,
+        pairs.size(),
+        pairsByAcceptance.get(true).size(),
+        falseAcceptances.size(),
+        confirmedRejectionCount,
+        REJECTED_SAMPLE_SIZE);
+    assertThat(String.join("\n", falseAcceptances)).isEmpty();
+    assertThat(pairs).hasSize(CASE_COUNT);
+    assertThat(pairsByAcceptance.get(true)).hasSizeGreaterThan(CASE_COUNT / 10);
+    assertThat(confirmedRejectionCount).isGreaterThan(REJECTED_SAMPLE_SIZE / 3);
   }
 
   /// Describes each pair that the emulator tells apart.
-  private List<String> differences(List<Pair> pairs) throws Exception {
+  private List<String> findEmulatedDifferences(List<FunctionPair> pairs) throws Exception {
     String input =
         pairs.stream()
-            .map(pair -> pair.rebuilt.hex() + " " + pair.published.hex() + "\n")
+            .map(pair -> pair.rebuilt.toHex() + " " + pair.published.toHex() + "\n")
             .collect(Collectors.joining());
     List<String> verdicts =
-        CompilerAndEmulatorRunner.output(
-                folder, input, tools + "/bin/python", PYTHON + "/emulator.py")
+        CompilerAndEmulatorRunner.runAndReadStdout(
+                tempDir,
+                input,
+                venvDirectory + "/bin/python",
+                PYTHON_SCRIPT_DIRECTORY + "/emulator.py")
             .lines()
             .toList();
     assertThat(verdicts).hasSameSizeAs(pairs);

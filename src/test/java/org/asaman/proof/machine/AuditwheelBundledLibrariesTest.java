@@ -19,71 +19,76 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Patches modules with patchelf, as auditwheel does.
 final class AuditwheelBundledLibrariesTest {
-  private static final String FOLDER = "$ORIGIN/../demo.libs";
-  private static final String LIBRARY = "libfee-0123abcd.so.1.2";
-  private static final AuditwheelBundledLibraries BUNDLE =
+  private static final String LIBS_RPATH = "$ORIGIN/../demo.libs";
+  private static final String BUNDLED_LIBRARY_NAME = "libfee-0123abcd.so.1.2";
+  private static final AuditwheelBundledLibraries BUNDLED_LIBRARIES =
       new AuditwheelBundledLibraries(
-          FOLDER, Set.of(LIBRARY, "libother-0123abcd.so", "libc-0123abcd.so.6"));
+          LIBS_RPATH, Set.of(BUNDLED_LIBRARY_NAME, "libother-0123abcd.so", "libc-0123abcd.so.6"));
   private static final String SOURCE =
-      ElfLibraryPairFixture.SOURCE.replace("/* more */", "int rate(void); amount += rate();");
+      ElfLibraryPairFixture.C_SOURCE.replace("/* more */", "int rate(void); amount += rate();");
 
-  @TempDir static Path folder;
-  private static byte[] rebuilt;
+  @TempDir static Path tempDir;
+  private static byte[] rebuiltModule;
 
   @BeforeAll
   static void compile() throws Exception {
     Needed.require(
         ExecutableSearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
-    rebuilt = ElfLibraryPairFixture.rebuilt(folder, SOURCE, library(2, "FEE_1"));
+    rebuiltModule =
+        ElfLibraryPairFixture.compileAsRebuilt(tempDir, SOURCE, compileDependency(2, "FEE_1"));
   }
 
-  private static String library(int release, String version) throws Exception {
-    Files.writeString(folder.resolve("versions"), version + " { global: rate; };");
-    String name = "libfee.so." + release;
+  private static String compileDependency(int sonameVersion, String symbolVersion)
+      throws Exception {
+    Files.writeString(tempDir.resolve("versions"), symbolVersion + " { global: rate; };");
+    String name = "libfee.so." + sonameVersion;
     Files.write(
-        folder.resolve(name),
-        ElfLibraryPairFixture.published(
-            folder,
+        tempDir.resolve(name),
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir,
             "int rate(void) { return 1; }",
             "-Wl,-soname," + name + ",--version-script=versions"));
     return "./" + name;
   }
 
-  private static byte[] repaired(String source, String more) throws Exception {
-    return repaired(source, "FEE_1", more);
+  private static byte[] buildRepairedModule(String source, String extraPatchelfArguments)
+      throws Exception {
+    return buildRepairedModule(source, "FEE_1", extraPatchelfArguments);
   }
 
-  private static byte[] repaired(String source, String version, String more) throws Exception {
+  private static byte[] buildRepairedModule(
+      String source, String symbolVersion, String extraPatchelfArguments) throws Exception {
     Files.write(
-        folder.resolve("module.so"),
-        ElfLibraryPairFixture.published(
-            folder, source, library(1, version), "-Wl,-rpath,/usr/local/lib"));
-    for (String patch :
+        tempDir.resolve("module.so"),
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, source, compileDependency(1, symbolVersion), "-Wl,-rpath,/usr/local/lib"));
+    for (String patchelfArguments :
         List.of(
-            "--replace-needed libfee.so.1 " + LIBRARY,
+            "--replace-needed libfee.so.1 " + BUNDLED_LIBRARY_NAME,
             "--remove-rpath",
-            "--force-rpath --set-rpath " + FOLDER,
-            more)) {
-      List<String> command = new ArrayList<>(List.of(("patchelf " + patch).split(" ")));
+            "--force-rpath --set-rpath " + LIBS_RPATH,
+            extraPatchelfArguments)) {
+      List<String> command = new ArrayList<>(List.of(("patchelf " + patchelfArguments).split(" ")));
       command.add("module.so");
-      assertThat(new ProcessBuilder(command).directory(folder.toFile()).start().waitFor()).isZero();
+      assertThat(new ProcessBuilder(command).directory(tempDir.toFile()).start().waitFor())
+          .isZero();
     }
-    return Files.readAllBytes(folder.resolve("module.so"));
+    return Files.readAllBytes(tempDir.resolve("module.so"));
   }
 
   @Test
-  void provesAModuleOnlyBesideItsLibrary() throws Exception {
-    byte[] published = repaired(SOURCE, "");
+  void acceptsAuditwheelPatchedModuleOnlyIfLibraryIsBundled() throws Exception {
+    byte[] published = buildRepairedModule(SOURCE, "");
 
-    var result = ElfEquivalenceProver.compare(published, rebuilt, BUNDLE);
-    assertThat(result.proven()).as("%s", result).isTrue();
-    assertThat(ElfEquivalenceProver.compare(published, rebuilt).proven()).isFalse();
+    var result = ElfEquivalenceProver.compare(published, rebuiltModule, BUNDLED_LIBRARIES);
+    assertThat(result.isProven()).as("%s", result).isTrue();
+    assertThat(ElfEquivalenceProver.compare(published, rebuiltModule).isProven()).isFalse();
     assertThat(
             ElfEquivalenceProver.compare(
                     published,
-                    rebuilt,
-                    new AuditwheelBundledLibraries(FOLDER, Set.of("libfee-ffffffff.so.1.2")))
-                .proven())
+                    rebuiltModule,
+                    new AuditwheelBundledLibraries(LIBS_RPATH, Set.of("libfee-ffffffff.so.1.2")))
+                .isProven())
         .isFalse();
   }
 
@@ -91,47 +96,55 @@ final class AuditwheelBundledLibrariesTest {
   @CsvSource({
     "--add-needed libmarker.so",
     "--add-needed libother-0123abcd.so",
-    "--replace-needed " + LIBRARY + " libother-0123abcd.so",
+    "--replace-needed " + BUNDLED_LIBRARY_NAME + " libother-0123abcd.so",
     "--replace-needed libc.so.6 libc-0123abcd.so.6",
     "--add-needed /tmp/libother-0123abcd.so",
     "--force-rpath --set-rpath /tmp",
-    "--force-rpath --set-rpath /tmp:" + FOLDER,
-    "--force-rpath --set-rpath " + FOLDER + ":",
+    "--force-rpath --set-rpath /tmp:" + LIBS_RPATH,
+    "--force-rpath --set-rpath " + LIBS_RPATH + ":",
     "--force-rpath --set-rpath $ORIGIN/demo.libs",
     "--remove-rpath",
     "--set-soname libmarker.so"
   })
-  void refusesAnotherPatch(String patch) throws Exception {
-    assertThat(ElfEquivalenceProver.compare(repaired(SOURCE, patch), rebuilt, BUNDLE).cause())
+  void rejectsPatchelfChangesThatAuditwheelDoesNotMake(String patchelfArguments) throws Exception {
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    buildRepairedModule(SOURCE, patchelfArguments),
+                    rebuiltModule,
+                    BUNDLED_LIBRARIES)
+                .cause())
         .isEqualTo(Cause.LINKING);
   }
 
   @Test
-  void refusesAnotherVersionOfAnImport() throws Exception {
+  void rejectsImportWithDifferentSymbolVersion() throws Exception {
     assertThat(
-            ElfEquivalenceProver.compare(repaired(SOURCE, "FEE_0", ""), rebuilt, BUNDLE).proven())
+            ElfEquivalenceProver.compare(
+                    buildRepairedModule(SOURCE, "FEE_0", ""), rebuiltModule, BUNDLED_LIBRARIES)
+                .isProven())
         .isFalse();
   }
 
   @Test
-  void refusesOtherCode() throws Exception {
-    byte[] published = repaired(SOURCE.replace("+= rate", "-= rate"), "");
+  void rejectsAuditwheelPatchedModuleWithChangedCode() throws Exception {
+    byte[] published = buildRepairedModule(SOURCE.replace("+= rate", "-= rate"), "");
 
-    assertThat(ElfEquivalenceProver.compare(published, rebuilt, BUNDLE).cause())
+    assertThat(ElfEquivalenceProver.compare(published, rebuiltModule, BUNDLED_LIBRARIES).cause())
         .isEqualTo(Cause.FUNCTIONS);
   }
 
   @Test
-  void refusesBytesWhereATableWas() throws Exception {
-    String published = new String(repaired(SOURCE, ""), ISO_8859_1);
-    byte[] marked = published.replaceFirst("XXXXXX|ZZZZZZ", "marker").getBytes(ISO_8859_1);
+  void rejectsDataHiddenInPatchelfPadding() throws Exception {
+    String published = new String(buildRepairedModule(SOURCE, ""), ISO_8859_1);
+    byte[] tamperedModule = published.replaceFirst("XXXXXX|ZZZZZZ", "marker").getBytes(ISO_8859_1);
 
-    assertThat(ElfEquivalenceProver.compare(marked, rebuilt, BUNDLE).cause())
+    assertThat(
+            ElfEquivalenceProver.compare(tamperedModule, rebuiltModule, BUNDLED_LIBRARIES).cause())
         .isEqualTo(Cause.UNEXPLAINED_BYTES);
   }
 
   @Test
-  void aFolderWithAnyOtherFileIsNoBundle() {
+  void distrustsBundledLibraryDirectoryWithUnexpectedFile() {
     String library = "demo.libs/libz-1a2b3c4d.so.1";
     assertThat(
             AuditwheelBundledLibraries.of(

@@ -14,42 +14,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Whole files in which a function has other instructions. Each change has its twin with a marker.
 final class ElfChangedFunctionProverTest {
   /// It changes nothing, and moves all that follows.
-  private static final String IDLE = "\tmov %rdi, %rdi\n".repeat(8);
+  private static final String NO_OP_INSTRUCTIONS = "\tmov %rdi, %rdi\n".repeat(8);
 
-  private static final String HEAD =
+  private static final String ASSEMBLY_HEADER =
       "\t.file \"own\"\n.section .note.GNU-stack,\"\",@progbits\n.text\n";
-  private static final String FUNCTION =
+  private static final String FUNCTION_TEMPLATE =
       ".p2align 4; .type %1$s,@function\n%1$s: .cfi_startproc\n%2$s; ret; .cfi_endproc; .size %1$s,.-%1$s\n";
 
-  @TempDir static Path folder;
+  @TempDir static Path tempDir;
   private static String assembly;
-  private static byte[] rebuilt;
+  private static byte[] rebuiltElf;
 
   @BeforeAll
   static void compile() throws Exception {
-    assembly = ElfLibraryPairFixture.assembly(folder, ElfLibraryPairFixture.SOURCE);
-    rebuilt = ElfLibraryPairFixture.rebuilt(folder, assembly);
+    assembly = ElfLibraryPairFixture.compileToAssembly(tempDir, ElfLibraryPairFixture.C_SOURCE);
+    rebuiltElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, assembly);
   }
 
-  private static String edit(String text, String pattern, String replacement) {
-    String edited = text.replaceFirst(pattern, replacement);
-    assertThat(edited).isNotEqualTo(text);
-    return edited;
+  private static String replaceFirstOrFail(String text, String pattern, String replacement) {
+    String editedText = text.replaceFirst(pattern, replacement);
+    assertThat(editedText).isNotEqualTo(text);
+    return editedText;
   }
 
-  private static String rewritten(String text, String function) {
-    return edit(text, "(?s)\n" + function + ":.*?\\.cfi_startproc\n(\tendbr64\n)?", "$0" + IDLE);
+  private static String insertNoOps(String text, String function) {
+    return replaceFirstOrFail(
+        text,
+        "(?s)\n" + function + ":.*?\\.cfi_startproc\n(\tendbr64\n)?",
+        "$0" + NO_OP_INSTRUCTIONS);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"-g0", "-s"})
-  void provesAFunctionWithATableOfJumps(String option) throws Exception {
+  void acceptsNoOpsInsertedIntoFunctionWithJumpTable(String option) throws Exception {
     var result =
         ElfEquivalenceProver.compare(
-            ElfLibraryPairFixture.published(folder, rewritten(assembly, "choose"), option),
-            rebuilt);
-    assertThat(result.proven()).as("%s", result).isTrue();
-    assertThat(result.rewrittenFunctions()).isPositive();
+            ElfLibraryPairFixture.compileAsPublished(
+                tempDir, insertNoOps(assembly, "choose"), option),
+            rebuiltElf);
+    assertThat(result.isProven()).as("%s", result).isTrue();
+    assertThat(result.rewrittenFunctionCount()).isPositive();
   }
 
   @ParameterizedTest
@@ -70,38 +74,44 @@ final class ElfChangedFunctionProverTest {
           too much that does nothing | (?s)(choose:.*?)ret\\n                | $1.fill 2000,1,0x90; ret;
           a pointer into it         | .quad\\ttwice                          | .quad choose+5
           """)
-  void refusesAMarkerBesideIt(String what, String pattern, String replacement) throws Exception {
+  void rejectsTamperingCombinedWithHarmlessNoOps(
+      String description, String pattern, String replacement) throws Exception {
     byte[] published =
-        ElfLibraryPairFixture.published(
-            folder, edit(rewritten(assembly, "choose"), pattern, replacement));
-    assertThat(ElfEquivalenceProver.compare(published, rebuilt).proven()).as(what).isFalse();
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, replaceFirstOrFail(insertNoOps(assembly, "choose"), pattern, replacement));
+    assertThat(ElfEquivalenceProver.compare(published, rebuiltElf).isProven())
+        .as(description)
+        .isFalse();
   }
 
   @Test
-  void refusesATableOfHandlersThatNoLongerFitsTheCode() throws Exception {
-    String unmoved =
-        rewritten(assembly, "pay")
+  void rejectsExceptionTableWithStaleCodeOffsets() throws Exception {
+    String sourceWithStaleOffsets =
+        insertNoOps(assembly, "pay")
             .replaceAll("(\\.uleb128 \\.L(EHB)?\\d+-\\.LFB\\d+)\n", "$1-24\n");
 
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, unmoved), rebuilt)
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, sourceWithStaleOffsets),
+                    rebuiltElf)
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
   @Test
-  void refusesATableOfJumpsWhoseEndIsNotKnown() throws Exception {
-    String table = assembly.replaceFirst("(?s).*?\\.long\t\\.L\\d+-(\\.L\\d+).*", "$1");
+  void rejectsChangedFunctionWhenJumpTableSizeIsUnknown() throws Exception {
+    String tableLabel = assembly.replaceFirst("(?s).*?\\.long\t\\.L\\d+-(\\.L\\d+).*", "$1");
     String source =
-        edit(
+        replaceFirstOrFail(
             assembly,
             "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
-            "$1\tlea " + table + "+8(%rip), %rdx\n");
+            "$1\tlea " + tableLabel + "+8(%rip), %rdx\n");
 
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, rewritten(source, "choose")),
-                    ElfLibraryPairFixture.rebuilt(folder, source))
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, insertNoOps(source, "choose")),
+                    ElfLibraryPairFixture.compileAsRebuilt(tempDir, source))
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
@@ -109,7 +119,7 @@ final class ElfChangedFunctionProverTest {
   /// GCC keeps a value in a register that it knows its callee to leave alone.
   @ParameterizedTest
   @ValueSource(strings = {"r11", "rsi"})
-  void refusesToChangeARegisterThatTheCallerKeeps(String kept) throws Exception {
+  void rejectsCalleeThatOverwritesRegisterUsedByCaller(String register) throws Exception {
     String source =
         """
         \t.file "own"
@@ -130,17 +140,20 @@ final class ElfChangedFunctionProverTest {
         number: .quad 1, 2
         .section .note.GNU-stack,"",@progbits
         """
-            .replace("KEPT", kept);
-    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
-    String same = source.replace("lea 1(%rdi), %rax;", "mov %rdi, %rax; add $1, %rax;");
+            .replace("KEPT", register);
+    byte[] originalElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, source);
+    String equivalentSource = source.replace("lea 1(%rdi), %rax;", "mov %rdi, %rax; add $1, %rax;");
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, same), honest)
-                .proven())
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, equivalentSource),
+                    originalElf)
+                .isProven())
         .isTrue();
-    String marked = same.replace("nop;", "mov $42, %" + kept + ";");
+    String tamperedSource = equivalentSource.replace("nop;", "mov $42, %" + register + ";");
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, marked), honest)
-                .proven())
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, tamperedSource), originalElf)
+                .isProven())
         .isFalse();
   }
 
@@ -162,40 +175,46 @@ final class ElfChangedFunctionProverTest {
           long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
           long g(int k, long (*p)()) { switch (k) { case 0: return *(long *) p; case 1: return 1[(int *) p]; case 2: return 2[(char *) p]; case 3: return 3[(long *) p]; case 4: return p(); } return 0; } long f(long c, void *p) { return g(getpid(), p) + c; } | (?s)(call\\tg\\n.*?addq\\t)(%rb.) | mov $2,%r11; $1%r11
           """)
-  void refusesToChangeWhatACalleeSees(String source, String pattern, String replacement)
-      throws Exception {
-    String own = source.replaceFirst("^\\w+ g\\(", "__attribute__((noinline, noclone)) static $0");
-    String honest =
-        ElfLibraryPairFixture.assembly(
-            folder, "int getpid(); int (*hook)() = getpid; int id() { return getpid(); }" + own);
-    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, honest);
+  void rejectsChangeToRegisterImplicitlyUsedAcrossCall(
+      String source, String pattern, String replacement) throws Exception {
+    String sourceWithStaticCallee =
+        source.replaceFirst("^\\w+ g\\(", "__attribute__((noinline, noclone)) static $0");
+    String originalAssembly =
+        ElfLibraryPairFixture.compileToAssembly(
+            tempDir,
+            "int getpid(); int (*hook)() = getpid; int id() { return getpid(); }"
+                + sourceWithStaticCallee);
+    byte[] expected = ElfLibraryPairFixture.compileAsRebuilt(tempDir, originalAssembly);
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, rewritten(honest, "f")), expected)
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, insertNoOps(originalAssembly, "f")),
+                    expected)
                 .cause())
         .isNull();
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, edit(honest, pattern, replacement)),
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, replaceFirstOrFail(originalAssembly, pattern, replacement)),
                     expected)
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
   @Test
-  void comparesATableOfFunctionsAsData() throws Exception {
+  void rejectsChangedEntryInFunctionOffsetTable() throws Exception {
     String source =
-        edit(
+        replaceFirstOrFail(
                 assembly,
                 "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
                 "$1\tlea table(%rip), %rdx; movslq (%rdx), %rax; add %rdx, %rax; call *%rax\n")
             + ".section .rodata\ntable: .long twice-table\n";
-    String marked = rewritten(source, "begin").replace("twice-table", "thrice-table");
+    String tamperedSource = insertNoOps(source, "begin").replace("twice-table", "thrice-table");
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, marked),
-                    ElfLibraryPairFixture.rebuilt(folder, source))
-                .proven())
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, tamperedSource),
+                    ElfLibraryPairFixture.compileAsRebuilt(tempDir, source))
+                .isProven())
         .isFalse();
   }
 
@@ -216,29 +235,33 @@ final class ElfChangedFunctionProverTest {
         "lea first(%rip), %rax; movzbl 1(%rax), %eax",
         "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
       })
-  void refusesOtherInstructionsWhereCodeComputesWithAFunctionsSize(String code) throws Exception {
-    assertThat(withLongerFunction("lea first(%rip), %rax; call *%rax; add $1, %rax"))
-        .matches(ElfEquivalenceResult::proven);
-    assertThat(withLongerFunction(code).cause()).isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  void rejectsResizedFunctionWhenCodeUsesAddressArithmetic(String code) throws Exception {
+    assertThat(compareWithLengthenedFunction("lea first(%rip), %rax; call *%rax; add $1, %rax"))
+        .matches(ElfEquivalenceResult::isProven);
+    assertThat(compareWithLengthenedFunction(code).cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"fxrstor (%rdi)", "insertq $1, $2, %xmm1, %xmm0"})
-  void refusesOtherInstructionsWhereTheDecoderMissesRegisters(String code) throws Exception {
-    assertThat(withLongerFunction(code).cause()).isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  void rejectsChangedCodeWhenDecoderCannotTrackRegisterUse(String code) throws Exception {
+    assertThat(compareWithLengthenedFunction(code).cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
-  private static ElfEquivalenceResult withLongerFunction(String user) throws Exception {
+  private static ElfEquivalenceResult compareWithLengthenedFunction(String callerBody)
+      throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted("first", "mov $1, %eax")
-            + FUNCTION.formatted("second", "lea 16(%rdi), %rax")
-            + FUNCTION.formatted("same", "mov %rdi, %rax")
-            + FUNCTION.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted("first", "mov $1, %eax")
+            + FUNCTION_TEMPLATE.formatted("second", "lea 16(%rdi), %rax")
+            + FUNCTION_TEMPLATE.formatted("same", "mov %rdi, %rax")
+            + FUNCTION_TEMPLATE.formatted(
+                "user", ".globl user; mov pointer(%rip), %r8; " + callerBody)
             + ".data; .p2align 3; pointer: .quad first; later: .quad 0\n";
     return ElfEquivalenceProver.compare(
-        ElfLibraryPairFixture.published(folder, rewritten(source, "first")),
-        ElfLibraryPairFixture.rebuilt(folder, source));
+        ElfLibraryPairFixture.compileAsPublished(tempDir, insertNoOps(source, "first")),
+        ElfLibraryPairFixture.compileAsRebuilt(tempDir, source));
   }
 
   /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
@@ -251,49 +274,52 @@ final class ElfChangedFunctionProverTest {
         "; .fill 32,1,0x90; ret; movslq (%rax,%rdi,4), %rdx; add %rax, %rdx; jmp *%rdx",
         "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
       })
-  void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable(String rest) throws Exception {
+  void rejectsTamperedJumpTableEntryAdjacentToArray(String trailingInstructions) throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted(
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted(
                 "choose",
                 "lea table(%rip), %rdx; movslq (%rdx,%rdi,4), %rax; add %rdx, %rax; jmp *%rax; .Lcase: nop")
-            + FUNCTION.formatted("first", "mov $1, %eax")
-            + FUNCTION.formatted("user", ".globl user; lea array-4(%rip), %rax" + rest)
+            + FUNCTION_TEMPLATE.formatted("first", "mov $1, %eax")
+            + FUNCTION_TEMPLATE.formatted(
+                "user", ".globl user; lea array-4(%rip), %rax" + trailingInstructions)
             + ".section .rodata\ntable: .rept 8; .long .Lcase-table; .endr; .long .Lcase+0-table\narray: .quad 1, 2\n";
-    String marked = rewritten(source, "first").replace("+0", "+16");
-    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
+    String tamperedSource = insertNoOps(source, "first").replace("+0", "+16");
+    byte[] originalElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, source);
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, source), honest)
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, source), originalElf)
                 .cause())
         .isNull();
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, marked), honest)
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, tamperedSource), originalElf)
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.DATA);
   }
 
   /// The unwinder takes pushed arguments off the stack, so an earlier copy of rsp is not rsp.
   @Test
-  void refusesACopyOfTheStackPointerInAHandler() throws Exception {
+  void rejectsStaleStackPointerCopyInExceptionHandler() throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted(
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted(
                 "user",
                 ".globl user; .cfi_personality 0x9b, routine; .cfi_lsda 0x1b, handlers; mov %rsp, %rbx; 1: call getpid@PLT; 2: ret; 3: mov %rsp, %rax")
             + ".section .gcc_except_table,\"a\"; handlers: .byte 255, 255, 1, 4, 1b-user, 2b-1b, 3b-user, 0\n.data; .p2align 3; routine: .quad __gcc_personality_v0\n";
-    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
+    byte[] originalElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, source);
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder, source.replace("3: mov %rsp", "3: lea (%rsp)")),
-                    honest)
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, source.replace("3: mov %rsp", "3: lea (%rsp)")),
+                    originalElf)
                 .cause())
         .isNull();
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder, source.replace("3: mov %rsp", "3: mov %rbx")),
-                    honest)
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, source.replace("3: mov %rsp", "3: mov %rbx")),
+                    originalElf)
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
@@ -311,69 +337,75 @@ final class ElfChangedFunctionProverTest {
           call leaf@PLT | mov $1, %r11d
           call upper    | pxor %xmm5, %xmm5
           """)
-  void refusesToChangeWhatACallerMayKeep(String code, String change) throws Exception {
+  void rejectsWriteToRegisterThatCallerMayRelyOn(String code, String change) throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted("inner", code)
-            + FUNCTION.formatted("upper", "vzeroupper")
-            + FUNCTION.formatted("outer", ".globl outer; call inner; nop")
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted("inner", code)
+            + FUNCTION_TEMPLATE.formatted("upper", "vzeroupper")
+            + FUNCTION_TEMPLATE.formatted("outer", ".globl outer; call inner; nop")
             + ".p2align 4; .type empty.cold,@function; empty.cold:\n"
             + ".globl nothing; .type nothing,@function; nothing:\n"
-            + FUNCTION.formatted("other", "call getpid@PLT")
-            + FUNCTION.formatted("leaf", ".globl leaf; .fill 15,1,0x90")
-            + FUNCTION.formatted("last", ".Lbehind: call getpid@PLT");
-    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, source);
+            + FUNCTION_TEMPLATE.formatted("other", "call getpid@PLT")
+            + FUNCTION_TEMPLATE.formatted("leaf", ".globl leaf; .fill 15,1,0x90")
+            + FUNCTION_TEMPLATE.formatted("last", ".Lbehind: call getpid@PLT");
+    byte[] expected = ElfLibraryPairFixture.compileAsRebuilt(tempDir, source);
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, rewritten(source, "outer")), expected)
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, insertNoOps(source, "outer")),
+                    expected)
                 .cause())
         .isNull();
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder, edit(source, "nop", Matcher.quoteReplacement(change))),
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir,
+                        replaceFirstOrFail(source, "nop", Matcher.quoteReplacement(change))),
                     expected)
-                .proven())
+                .isProven())
         .isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"_ZN4demo3get17h0123456789abcdefE, second", ".Lunnamed, .Lsecond", ".Llone, second"})
-  void refusesOtherInstructionsWhereConventionsAreUnknown(String name, String second)
+  void rejectsChangedCodeWhenCallingConventionIsUnknown(String firstName, String secondName)
       throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted(name, "mov $1, %eax")
-            + FUNCTION.formatted(second, "mov $2, %eax")
-            + FUNCTION.formatted("user", ".globl user; nop");
-    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, source);
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted(firstName, "mov $1, %eax")
+            + FUNCTION_TEMPLATE.formatted(secondName, "mov $2, %eax")
+            + FUNCTION_TEMPLATE.formatted("user", ".globl user; nop");
+    byte[] expected = ElfLibraryPairFixture.compileAsRebuilt(tempDir, source);
     assertThat(
-            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, source), expected)
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, source), expected)
                 .cause())
         .isNull();
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, rewritten(source, "user")), expected)
-                .proven())
+                    ElfLibraryPairFixture.compileAsPublished(tempDir, insertNoOps(source, "user")),
+                    expected)
+                .isProven())
         .isFalse();
   }
 
   /// The assembler moves a rule at the entry into the common part. libgcc does not return to it.
   @ParameterizedTest
   @CsvSource({"nop, true", "'', false"})
-  void refusesToRestoreAnUnwindRuleOfTheEntry(String first, boolean proven) throws Exception {
+  void rejectsChangedFunctionThatRestoresInitialUnwindRule(
+      String firstInstruction, boolean expectProven) throws Exception {
     String source =
-        HEAD
-            + FUNCTION.formatted(
+        ASSEMBLY_HEADER
+            + FUNCTION_TEMPLATE.formatted(
                 "user",
                 ".globl user; "
-                    + first
+                    + firstInstruction
                     + "; .cfi_offset 3, -16; nop; .cfi_restore 3; mov %rdi, %rax");
     byte[] published =
-        ElfLibraryPairFixture.published(folder, source.replace("mov %rdi", "lea (%rdi)"));
+        ElfLibraryPairFixture.compileAsPublished(tempDir, source.replace("mov %rdi", "lea (%rdi)"));
     assertThat(
-            ElfEquivalenceProver.compare(published, ElfLibraryPairFixture.rebuilt(folder, source))
-                .proven())
-        .isEqualTo(proven);
+            ElfEquivalenceProver.compare(
+                    published, ElfLibraryPairFixture.compileAsRebuilt(tempDir, source))
+                .isProven())
+        .isEqualTo(expectProven);
   }
 }

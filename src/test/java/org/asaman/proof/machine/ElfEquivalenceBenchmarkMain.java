@@ -13,6 +13,6 @@ public final class ElfEquivalenceBenchmarkMain {
         ElfEquivalenceProver.compare(
             Files.readAllBytes(Path.of(args[0])), Files.readAllBytes(Path.of(args[1])));
     System.out.println(result);
-    System.exit(result.proven() ? 0 : 1);
+    System.exit(result.isProven() ? 0 : 1);
   }
 }

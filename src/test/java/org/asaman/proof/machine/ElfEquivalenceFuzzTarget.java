@@ -9,26 +9,28 @@ import java.util.List;
 /// Reads the input as changes to a proven pair of libraries, so that it reaches every reader. Each
 /// change has four bytes: the file, two for the offset, and the new value.
 public final class ElfEquivalenceFuzzTarget {
-  private static final List<byte[]> PAIR = compile();
+  private static final List<byte[]> EQUIVALENT_LIBRARIES = compileLibraries();
 
   private ElfEquivalenceFuzzTarget() {}
 
-  private static List<byte[]> compile() {
+  private static List<byte[]> compileLibraries() {
     try {
-      Path folder = Files.createTempDirectory("asaman-fuzz");
+      Path directory = Files.createTempDirectory("asaman-fuzz");
       return List.of(
-          ElfLibraryPairFixture.published(folder, ElfLibraryPairFixture.SOURCE),
-          ElfLibraryPairFixture.rebuilt(folder, ElfLibraryPairFixture.SOURCE));
+          ElfLibraryPairFixture.compileAsPublished(directory, ElfLibraryPairFixture.C_SOURCE),
+          ElfLibraryPairFixture.compileAsRebuilt(directory, ElfLibraryPairFixture.C_SOURCE));
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException(e);
     }
   }
 
   public static void read(byte[] data) {
-    byte[][] files = {PAIR.getFirst().clone(), PAIR.getLast().clone()};
-    for (var changes = ByteBuffer.wrap(data); changes.remaining() >= 4; ) {
-      byte[] file = files[changes.get() & 1];
-      file[changes.getChar() % file.length] = changes.get();
+    byte[][] files = {
+      EQUIVALENT_LIBRARIES.getFirst().clone(), EQUIVALENT_LIBRARIES.getLast().clone()
+    };
+    for (var mutations = ByteBuffer.wrap(data); mutations.remaining() >= 4; ) {
+      byte[] file = files[mutations.get() & 1];
+      file[mutations.getChar() % file.length] = mutations.get();
     }
     try {
       var _ = ElfEquivalenceProver.compare(files[0], files[1]);

@@ -17,36 +17,40 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ElfEquivalenceProverTest {
-  @TempDir static Path folder;
-  private static byte[] published;
-  private static byte[] rebuilt;
+  @TempDir static Path tempDir;
+  private static byte[] publishedElf;
+  private static byte[] rebuiltElf;
 
   @BeforeAll
   static void compile() throws Exception {
-    published = ElfLibraryPairFixture.published(folder, ElfLibraryPairFixture.SOURCE);
-    rebuilt = ElfLibraryPairFixture.rebuilt(folder, ElfLibraryPairFixture.SOURCE);
+    publishedElf =
+        ElfLibraryPairFixture.compileAsPublished(tempDir, ElfLibraryPairFixture.C_SOURCE);
+    rebuiltElf = ElfLibraryPairFixture.compileAsRebuilt(tempDir, ElfLibraryPairFixture.C_SOURCE);
   }
 
-  private static ElfEquivalenceResult changed(String old, String replacement) throws Exception {
-    assertThat(ElfLibraryPairFixture.SOURCE).contains(old);
+  private static ElfEquivalenceResult compareWithSourceEdit(String originalText, String replacement)
+      throws Exception {
+    assertThat(ElfLibraryPairFixture.C_SOURCE).contains(originalText);
     return ElfEquivalenceProver.compare(
-        ElfLibraryPairFixture.published(
-            folder, ElfLibraryPairFixture.SOURCE.replace(old, replacement)),
-        rebuilt);
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, ElfLibraryPairFixture.C_SOURCE.replace(originalText, replacement)),
+        rebuiltElf);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"-O0", "-O3", "-fno-plt", "-Wl,-z,now", "-Wl,-z,ibtplt", "-ffunction-sections"})
-  void provesTheSameCodeAtOtherAddresses(String option) throws Exception {
-    byte[] stripped =
-        ElfLibraryPairFixture.published(folder, ElfLibraryPairFixture.SOURCE, option, "-s");
-    byte[] moved = ElfLibraryPairFixture.rebuilt(folder, ElfLibraryPairFixture.SOURCE, option);
-    assertThat(ElfLibraryPairFixture.section(stripped, ".text").start())
-        .isNotEqualTo(ElfLibraryPairFixture.section(moved, ".text").start());
-    var result = ElfEquivalenceProver.compare(stripped, moved);
-    assertThat(result.proven()).as("%s", result).isTrue();
-    assertThat(result.equalFunctions()).isEqualTo(result.totalFunctions()).isGreaterThan(5);
+  void acceptsSameCodeLinkedAtDifferentAddresses(String option) throws Exception {
+    byte[] strippedElf =
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, ElfLibraryPairFixture.C_SOURCE, option, "-s");
+    byte[] relocatedElf =
+        ElfLibraryPairFixture.compileAsRebuilt(tempDir, ElfLibraryPairFixture.C_SOURCE, option);
+    assertThat(ElfLibraryPairFixture.findSection(strippedElf, ".text").start())
+        .isNotEqualTo(ElfLibraryPairFixture.findSection(relocatedElf, ".text").start());
+    var result = ElfEquivalenceProver.compare(strippedElf, relocatedElf);
+    assertThat(result.isProven()).as("%s", result).isTrue();
+    assertThat(result.equalFunctionCount()).isEqualTo(result.totalFunctionCount()).isGreaterThan(5);
   }
 
   @ParameterizedTest
@@ -60,10 +64,10 @@ final class ElfEquivalenceProverTest {
         "if (amount == 1234567) return 0;",
         "if (text && !strcmp(text, \"granted\")) exit(0);"
       })
-  void namesAFunctionWithAnotherStatement(String statement) throws Exception {
-    var result = changed("/* more */", statement);
+  void reportsNameOfFunctionWithInjectedStatement(String statement) throws Exception {
+    var result = compareWithSourceEdit("/* more */", statement);
     assertThat(result.cause()).isEqualTo(FUNCTIONS);
-    assertThat(result.different())
+    assertThat(result.differingFunctions())
         .anyMatch(function -> function.name().equals("pay") && !function.rows().isEmpty());
   }
 
@@ -82,15 +86,16 @@ final class ElfEquivalenceProverTest {
           /* end */             | asm(".section .own,\\"ax\\"; ret; .text");  | UNEXPLAINED_BYTES
           /* end */             | asm(".section .init; syscall; .text");      | START_UP_CODE
           """)
-  void refusesAChange(String old, String replacement, Cause cause) throws Exception {
-    assertThat(changed(old, replacement).cause()).isEqualTo(cause);
+  void rejectsChangedCodeOrDataWithSpecificCause(
+      String originalText, String replacement, Cause cause) throws Exception {
+    assertThat(compareWithSourceEdit(originalText, replacement).cause()).isEqualTo(cause);
   }
 
   @Test
-  void showsWhereAMovedReferenceLeads() throws Exception {
-    var result = changed("text, \"granted\"", "text, \"refused\"");
-    assertThat(result.equalFunctions()).isEqualTo(result.totalFunctions() - 1);
-    assertThat(result.different().getFirst().rows())
+  void showsBothStringsWhenCodeReferencesDifferentString() throws Exception {
+    var result = compareWithSourceEdit("text, \"granted\"", "text, \"refused\"");
+    assertThat(result.equalFunctionCount()).isEqualTo(result.totalFunctionCount() - 1);
+    assertThat(result.differingFunctions().getFirst().rows())
         .anyMatch(row ->
             !row.equal()
                 && row.published().contains("refused")
@@ -98,10 +103,10 @@ final class ElfEquivalenceProverTest {
   }
 
   @Test
-  void namesANewFunction() throws Exception {
-    var result = changed("/* end */", "int steal(void) { return 1; }");
-    assertThat(result.proven()).isFalse();
-    assertThat(result.onlyPublished()).containsExactly("steal");
+  void reportsFunctionPresentOnlyInPublishedLibrary() throws Exception {
+    var result = compareWithSourceEdit("/* end */", "int steal(void) { return 1; }");
+    assertThat(result.isProven()).isFalse();
+    assertThat(result.publishedOnlyFunctions()).containsExactly("steal");
   }
 
   @ParameterizedTest
@@ -116,116 +121,134 @@ final class ElfEquivalenceProverTest {
         "--audit,x.so",
         "-f,x.so"
       })
-  void refusesOtherOrdersToTheLoader(String option) throws Exception {
+  void rejectsLinkerOptionsThatChangeDynamicLoading(String option) throws Exception {
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder, ElfLibraryPairFixture.SOURCE, "-Wl," + option),
-                    rebuilt)
-                .proven())
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, ElfLibraryPairFixture.C_SOURCE, "-Wl," + option),
+                    rebuiltElf)
+                .isProven())
         .isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"gnu, true", "both, true", "sysv, false"})
-  void theLoaderMustFindAnImportedThreadLocalInBothFilesOrInNeither(String style, boolean proven)
+  void rejectsSymbolHashTableThatChangesThreadLocalLookup(String hashStyle, boolean expectProven)
       throws Exception {
     String source =
-        ElfLibraryPairFixture.SOURCE + "extern __thread int level; int get(void) { return level; }";
-    byte[] theirs = ElfLibraryPairFixture.published(folder, source, "-Wl,--hash-style=" + style);
+        ElfLibraryPairFixture.C_SOURCE
+            + "extern __thread int level; int get(void) { return level; }";
+    byte[] publishedVariant =
+        ElfLibraryPairFixture.compileAsPublished(tempDir, source, "-Wl,--hash-style=" + hashStyle);
     assertThat(
-            ElfEquivalenceProver.compare(theirs, ElfLibraryPairFixture.rebuilt(folder, source))
-                .proven())
-        .isEqualTo(proven);
+            ElfEquivalenceProver.compare(
+                    publishedVariant, ElfLibraryPairFixture.compileAsRebuilt(tempDir, source))
+                .isProven())
+        .isEqualTo(expectProven);
   }
 
   @Test
-  void aLibraryRunsAsAProgramInBothFilesOrInNeither() throws Exception {
+  void rejectsLibraryWithRemovedElfInterpreterHeader() throws Exception {
     String source =
-        ElfLibraryPairFixture.SOURCE
+        ElfLibraryPairFixture.C_SOURCE
             + "const char loader[] __attribute__((section(\".interp\"))) = \"/lib/ld.so\";";
-    byte[] theirs = ElfLibraryPairFixture.published(folder, source);
+    byte[] publishedVariant = ElfLibraryPairFixture.compileAsPublished(tempDir, source);
     // Drops the first two program headers: PT_PHDR and PT_INTERP.
-    assertThat(theirs[64 + 56]).isEqualTo((byte) 3);
-    theirs[56] -= 2;
-    System.arraycopy(theirs, 64 + 112, theirs, 64, 56 * theirs[56]);
-    Arrays.fill(theirs, 64 + 56 * theirs[56], 64 + 56 * theirs[56] + 112, (byte) 0);
+    assertThat(publishedVariant[64 + 56]).isEqualTo((byte) 3);
+    publishedVariant[56] -= 2;
+    System.arraycopy(publishedVariant, 64 + 112, publishedVariant, 64, 56 * publishedVariant[56]);
+    Arrays.fill(
+        publishedVariant,
+        64 + 56 * publishedVariant[56],
+        64 + 56 * publishedVariant[56] + 112,
+        (byte) 0);
     assertThat(
-            ElfEquivalenceProver.compare(theirs, ElfLibraryPairFixture.rebuilt(folder, source))
+            ElfEquivalenceProver.compare(
+                    publishedVariant, ElfLibraryPairFixture.compileAsRebuilt(tempDir, source))
                 .cause())
         .isEqualTo(Cause.LINKING);
   }
 
   @ParameterizedTest
   @CsvSource({"-lm -lz, true", "-lz -lm, false", "-lz, false"})
-  void glibcStaysAheadOfAProjectsLibrary(String libraries, boolean proven) throws Exception {
-    byte[] theirs =
-        ElfLibraryPairFixture.published(
-            folder, ElfLibraryPairFixture.SOURCE, ("-Wl,--no-as-needed " + libraries).split(" "));
-    byte[] ours =
-        ElfLibraryPairFixture.rebuilt(
-            folder, ElfLibraryPairFixture.SOURCE, "-Wl,--no-as-needed", "-lm", "-lz");
-    assertThat(ElfEquivalenceProver.compare(theirs, ours).proven()).isEqualTo(proven);
+  void rejectsThirdPartyLibraryMovedBeforeGlibcInLoadOrder(String libraries, boolean expectProven)
+      throws Exception {
+    byte[] publishedVariant =
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir,
+            ElfLibraryPairFixture.C_SOURCE,
+            ("-Wl,--no-as-needed " + libraries).split(" "));
+    byte[] rebuiltVariant =
+        ElfLibraryPairFixture.compileAsRebuilt(
+            tempDir, ElfLibraryPairFixture.C_SOURCE, "-Wl,--no-as-needed", "-lm", "-lz");
+    assertThat(ElfEquivalenceProver.compare(publishedVariant, rebuiltVariant).isProven())
+        .isEqualTo(expectProven);
   }
 
   @Test
-  void needsNoSectionHeadersInThePublishedFile() {
-    byte[] forged = published.clone();
+  void ignoresCorruptSectionHeadersInPublishedLibrary() {
+    byte[] forgedElf = publishedElf.clone();
     Arrays.fill(
-        forged,
-        (int) ElfLibraryPairFixture.section(published, ".symtab").offset(),
-        forged.length,
+        forgedElf,
+        (int) ElfLibraryPairFixture.findSection(publishedElf, ".symtab").fileOffset(),
+        forgedElf.length,
         (byte) 0x41);
-    assertThat(ElfEquivalenceProver.compare(forged, rebuilt).proven()).isTrue();
+    assertThat(ElfEquivalenceProver.compare(forgedElf, rebuiltElf).isProven()).isTrue();
   }
 
   @Test
-  void allowsReorderedNoOperationsUnlessAJumpEntersThem() throws Exception {
-    for (int jump : new int[] {0, 1}) {
-      String source = "void f(void) { asm(\".byte 0x74, " + jump + ", FILLER\"); }";
+  void acceptsReorderedNoOpsUnlessJumpLandsInside() throws Exception {
+    for (int jumpOffset : new int[] {0, 1}) {
+      String source = "void f(void) { asm(\".byte 0x74, " + jumpOffset + ", FILLER\"); }";
       var result =
           ElfEquivalenceProver.compare(
-              ElfLibraryPairFixture.published(folder, source.replace("FILLER", "15, 31, 0, 144")),
-              ElfLibraryPairFixture.rebuilt(folder, source.replace("FILLER", "144, 15, 31, 0")));
-      assertThat(result.proven()).as("%s", result).isEqualTo(jump == 0);
+              ElfLibraryPairFixture.compileAsPublished(
+                  tempDir, source.replace("FILLER", "15, 31, 0, 144")),
+              ElfLibraryPairFixture.compileAsRebuilt(
+                  tempDir, source.replace("FILLER", "144, 15, 31, 0")));
+      assertThat(result.isProven()).as("%s", result).isEqualTo(jumpOffset == 0);
     }
   }
 
   @Test
-  void saysWhatItCannotCompare() {
-    byte[] arm = published.clone();
-    arm[18] = (byte) 183;
-    assertThat(ElfEquivalenceProver.compare(arm, rebuilt).cause()).isEqualTo(NOT_X86_64);
-    assertThat(ElfEquivalenceProver.compare(Arrays.copyOf(published, 5000), rebuilt).cause())
+  void reportsCauseForUnsupportedOrMalformedElfFile() {
+    byte[] aarch64Elf = publishedElf.clone();
+    aarch64Elf[18] = (byte) 183;
+    assertThat(ElfEquivalenceProver.compare(aarch64Elf, rebuiltElf).cause()).isEqualTo(NOT_X86_64);
+    assertThat(ElfEquivalenceProver.compare(Arrays.copyOf(publishedElf, 5000), rebuiltElf).cause())
         .isEqualTo(MALFORMED);
-    assertThat(ElfEquivalenceProver.compare(published, published).cause())
+    assertThat(ElfEquivalenceProver.compare(publishedElf, publishedElf).cause())
         .isEqualTo(REBUILT_WITHOUT_STRUCTURE);
   }
 
   @Test
-  void refusesGlibcAheadOfAnotherLibrary() throws Exception {
-    byte[] honest =
-        ElfLibraryPairFixture.rebuilt(
-            folder, ElfLibraryPairFixture.SOURCE, "-Wl,--no-as-needed", "-l:libresolv.so.2", "-lm");
+  void rejectsGlibcMovedEarlierInLibraryLoadOrder() throws Exception {
+    byte[] rebuiltVariant =
+        ElfLibraryPairFixture.compileAsRebuilt(
+            tempDir,
+            ElfLibraryPairFixture.C_SOURCE,
+            "-Wl,--no-as-needed",
+            "-l:libresolv.so.2",
+            "-lm");
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder,
-                        ElfLibraryPairFixture.SOURCE,
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir,
+                        ElfLibraryPairFixture.C_SOURCE,
                         "-Wl,--no-as-needed",
                         "-l:libresolv.so.2"),
-                    honest)
+                    rebuiltVariant)
                 .cause())
         .isNull();
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(
-                        folder,
-                        ElfLibraryPairFixture.SOURCE,
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir,
+                        ElfLibraryPairFixture.C_SOURCE,
                         "-Wl,--no-as-needed",
                         "-lm",
                         "-l:libresolv.so.2"),
-                    honest)
+                    rebuiltVariant)
                 .cause())
         .isEqualTo(ElfEquivalenceResult.Cause.LINKING);
   }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Compiles one small library as a publisher and as a rebuild would, at different addresses.
 final class ElfLibraryPairFixture {
-  static final String SOURCE =
+  static final String C_SOURCE =
       """
       #include <stdio.h>
       #include <stdlib.h>
@@ -50,42 +50,52 @@ final class ElfLibraryPairFixture {
 
   private ElfLibraryPairFixture() {}
 
-  static byte[] published(Path folder, String source, String... options)
+  static byte[] compileAsPublished(Path directory, String source, String... options)
       throws IOException, InterruptedException {
-    return compile(folder, source, "-Wl,--build-id,--hash-style=both", options);
+    return compile(directory, source, "-Wl,--build-id,--hash-style=both", options);
   }
 
-  static byte[] rebuilt(Path folder, String source, String... options)
+  static byte[] compileAsRebuilt(Path directory, String source, String... options)
       throws IOException, InterruptedException {
     return compile(
-        folder,
+        directory,
         source,
         "-Wl,--emit-relocs,--build-id=none,-rpath,/tools/lib,-Ttext=0x1400",
         options);
   }
 
   /// What the compiler makes of a source. The other methods take it as a source too.
-  static String assembly(Path folder, String source) throws IOException, InterruptedException {
-    return new String(compile(folder, source, "-S"), ISO_8859_1);
+  static String compileToAssembly(Path directory, String source)
+      throws IOException, InterruptedException {
+    return new String(compile(directory, source, "-S"), ISO_8859_1);
   }
 
-  private static byte[] compile(Path folder, String source, String link, String... options)
+  private static byte[] compile(
+      Path directory, String source, String variantOption, String... options)
       throws IOException, InterruptedException {
-    String file = source.startsWith("\t.file") ? "sample.s" : "sample.c";
-    Files.writeString(folder.resolve(file), source);
+    String sourceFileName = source.startsWith("\t.file") ? "sample.s" : "sample.c";
+    Files.writeString(directory.resolve(sourceFileName), source);
     List<String> command =
         new ArrayList<>(
             List.of(
-                "gcc", "-O2", "-fPIC", "-fexceptions", "-shared", file, "-o", "sample.so", link));
+                "gcc",
+                "-O2",
+                "-fPIC",
+                "-fexceptions",
+                "-shared",
+                sourceFileName,
+                "-o",
+                "sample.so",
+                variantOption));
     command.addAll(List.of(options));
     Process gcc =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     String output = new String(gcc.getInputStream().readAllBytes(), ISO_8859_1);
     assertThat(gcc.waitFor()).as(output).isZero();
-    return Files.readAllBytes(folder.resolve("sample.so"));
+    return Files.readAllBytes(directory.resolve("sample.so"));
   }
 
-  static ElfSectionsAndSymbols.Header section(byte[] file, String name) {
+  static ElfSectionsAndSymbols.SectionHeader findSection(byte[] file, String name) {
     return ElfSectionsAndSymbols.read(new ElfMemoryImage(file, PublishedOrRebuilt.PUBLISHED))
         .headers()
         .stream()

@@ -15,48 +15,50 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files with equal functions that behave differently, through padding, layout or the loader.
 final class ForgedElfLayoutTest {
-  private static final String PLAIN = "int f(void) { return 1; }";
-  @TempDir Path folder;
+  private static final String MINIMAL_SOURCE = "int f(void) { return 1; }";
+  @TempDir Path tempDir;
 
   /// Two functions in assembly, with `GAP` between them.
-  private static String functions(String body) {
+  private static String createSourceWithGap(String body) {
     return "asm(\".text; .p2align 4; .globl f; .type f,@function; f: "
         + body
         + "; .size f,.-f; .Lgap: GAP; .type g,@function; g: ret; .size g,.-g\"); int h(void) { return 1; }";
   }
 
-  private ElfEquivalenceResult compare(String source, String published, String rebuilt)
+  private ElfEquivalenceResult compare(String source, String publishedGap, String rebuiltGap)
       throws Exception {
     return ElfEquivalenceProver.compare(
-        ElfLibraryPairFixture.published(folder, source.replace("GAP", published)),
-        ElfLibraryPairFixture.rebuilt(folder, source.replace("GAP", rebuilt)));
+        ElfLibraryPairFixture.compileAsPublished(tempDir, source.replace("GAP", publishedGap)),
+        ElfLibraryPairFixture.compileAsRebuilt(tempDir, source.replace("GAP", rebuiltGap)));
   }
 
-  private void provesOnlyTheHonest(String source, String honest, String forged) throws Exception {
-    assertThat(compare(source, honest, honest).cause()).isNull();
-    assertThat(compare(source, forged, honest).proven()).isFalse();
-  }
-
-  @Test
-  void comparesAConstantThatLooksLikePadding() throws Exception {
-    provesOnlyTheHonest(functions("mov .Lgap(%rip),%eax; ret"), ".long 0", ".long 0x90");
+  private void assertRejectsOnlyForgedGap(String source, String originalGap, String forgedGap)
+      throws Exception {
+    assertThat(compare(source, originalGap, originalGap).cause()).isNull();
+    assertThat(compare(source, forgedGap, originalGap).isProven()).isFalse();
   }
 
   @Test
-  void keepsADistanceThatNoRelocationShows() throws Exception {
-    provesOnlyTheHonest(
-        functions("lea .Lgap-1(%rip),%rax; inc %rax; push %rax; ret"), "", ".fill 16");
+  void detectsChangedConstantThatLooksLikePadding() throws Exception {
+    assertRejectsOnlyForgedGap(
+        createSourceWithGap("mov .Lgap(%rip),%eax; ret"), ".long 0", ".long 0x90");
+  }
+
+  @Test
+  void rejectsPaddingInsertedAtComputedJumpTarget() throws Exception {
+    assertRejectsOnlyForgedGap(
+        createSourceWithGap("lea .Lgap-1(%rip),%rax; inc %rax; push %rax; ret"), "", ".fill 16");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"syscall", "call *%rdi"})
-  void comparesWhatRunsAfterTheLastInstruction(String last) throws Exception {
+  void rejectsChangedPaddingThatExecutionFallsInto(String lastInstruction) throws Exception {
     // Two zeros are the instruction "add [rax], al".
-    provesOnlyTheHonest(functions(last), "nop; nop", ".byte 0, 0");
+    assertRejectsOnlyForgedGap(createSourceWithGap(lastInstruction), "nop; nop", ".byte 0, 0");
   }
 
   @Test
-  void takesNoUnnamedVariableForPadding() throws Exception {
+  void doesNotMistakeUnnamedVariableForPadding() throws Exception {
     String source =
         """
         asm(".data; .Lvalue: .quad 0; .section .data.next,\\"aw\\"; .p2align 5; next: .quad 1; .text");
@@ -68,58 +70,68 @@ final class ForgedElfLayoutTest {
   }
 
   @Test
-  void refusesCodeThatRunsBetweenRelocations() throws Exception {
+  void reportsGnuIndirectFunctionAsUnsupported() throws Exception {
     String source =
         "static void *p = &p; static void *pick(void) { return p; } void f(void) __attribute__((ifunc(\"pick\")));";
     assertThat(compare(source, "", "").cause()).isEqualTo(Cause.UNSUPPORTED);
   }
 
   @Test
-  void refusesAnotherPartOfGlibcOnASearchPath() throws Exception {
-    String path = "-Wl,-rpath,$ORIGIN";
-    byte[] rebuilt = ElfLibraryPairFixture.rebuilt(folder, ElfLibraryPairFixture.SOURCE, path);
+  void rejectsExtraGlibcDependencyWhenRpathIsSet() throws Exception {
+    String rpathOption = "-Wl,-rpath,$ORIGIN";
+    byte[] rebuiltElf =
+        ElfLibraryPairFixture.compileAsRebuilt(
+            tempDir, ElfLibraryPairFixture.C_SOURCE, rpathOption);
     assertThat(
             ElfEquivalenceProver.compare(
-                    ElfLibraryPairFixture.published(folder, ElfLibraryPairFixture.SOURCE, path),
-                    rebuilt)
+                    ElfLibraryPairFixture.compileAsPublished(
+                        tempDir, ElfLibraryPairFixture.C_SOURCE, rpathOption),
+                    rebuiltElf)
                 .cause())
         .isNull();
-    byte[] more =
-        ElfLibraryPairFixture.published(
-            folder, ElfLibraryPairFixture.SOURCE, path, "-Wl,--no-as-needed,-lm");
-    assertThat(ElfEquivalenceProver.compare(more, rebuilt).cause()).isEqualTo(Cause.LINKING);
+    byte[] elfWithExtraLibrary =
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, ElfLibraryPairFixture.C_SOURCE, rpathOption, "-Wl,--no-as-needed,-lm");
+    assertThat(ElfEquivalenceProver.compare(elfWithExtraLibrary, rebuiltElf).cause())
+        .isEqualTo(Cause.LINKING);
   }
 
   @Test
-  void refusesABuildIdThatCanRun() throws Exception {
-    byte[] rebuilt = ElfLibraryPairFixture.rebuilt(folder, PLAIN, "-Wl,--build-id");
-    var image = new ElfMemoryImage(rebuilt, PublishedOrRebuilt.REBUILT);
-    long start = ElfLibraryPairFixture.section(rebuilt, ".note.gnu.build-id").start();
+  void rejectsBuildIdPlacedInExecutableSegment() throws Exception {
+    byte[] rebuiltElf =
+        ElfLibraryPairFixture.compileAsRebuilt(tempDir, MINIMAL_SOURCE, "-Wl,--build-id");
+    var image = new ElfMemoryImage(rebuiltElf, PublishedOrRebuilt.REBUILT);
+    long start = ElfLibraryPairFixture.findSection(rebuiltElf, ".note.gnu.build-id").start();
     var note =
         image.segments.stream()
-            .filter(one -> one.type() == ElfMemoryImage.NOTE && one.start() == start)
+            .filter(segment -> segment.type() == ElfMemoryImage.PT_NOTE && segment.start() == start)
             .findFirst()
             .orElseThrow();
-    long gap = ElfLibraryPairFixture.section(rebuilt, ".text").start() - 128;
-    int offset = image.offset(gap, note.size());
-    byte[] forged = rebuilt.clone();
-    System.arraycopy(rebuilt, (int) note.offset(), forged, offset, (int) note.size());
-    Arrays.fill(forged, (int) note.offset(), (int) (note.offset() + note.size()), (byte) 0);
-    ByteBuffer.wrap(forged)
+    long gapAddress = ElfLibraryPairFixture.findSection(rebuiltElf, ".text").start() - 128;
+    int offset = image.toFileOffset(gapAddress, note.memorySize());
+    byte[] forgedElf = rebuiltElf.clone();
+    System.arraycopy(
+        rebuiltElf, (int) note.fileOffset(), forgedElf, offset, (int) note.memorySize());
+    Arrays.fill(
+        forgedElf,
+        (int) note.fileOffset(),
+        (int) (note.fileOffset() + note.memorySize()),
+        (byte) 0);
+    ByteBuffer.wrap(forgedElf)
         .order(LITTLE_ENDIAN)
         .position(64 + 56 * image.segments.indexOf(note) + 8)
         .putLong(offset)
-        .putLong(gap)
-        .putLong(gap);
-    assertThat(ElfEquivalenceProver.compare(rebuilt, rebuilt).cause()).isNull();
-    assertThat(ElfEquivalenceProver.compare(forged, rebuilt).proven()).isFalse();
+        .putLong(gapAddress)
+        .putLong(gapAddress);
+    assertThat(ElfEquivalenceProver.compare(rebuiltElf, rebuiltElf).cause()).isNull();
+    assertThat(ElfEquivalenceProver.compare(forgedElf, rebuiltElf).isProven()).isFalse();
   }
 
   /// The end of one section is the start of the next, until a gap parts them.
   @ParameterizedTest
   @CsvSource({"0, __stop_first, true", "6, next, false"})
-  void tellsTheEndOfASectionFromTheNextOneWithLld(String alignment, String target, boolean proven)
-      throws Exception {
+  void distinguishesPointerToSectionEndFromNextSectionStart(
+      String alignment, String target, boolean expectProven) throws Exception {
     String source =
         """
         \t.file "own"
@@ -129,16 +141,16 @@ final class ForgedElfLayoutTest {
         f: lea one(%rip), %rdx; lea next(%rip), %rcx; lea TARGET(%rip), %rax; ret; .size f,.-f
         .section .note.GNU-stack,"",@progbits
         """;
-    byte[] rebuilt =
-        ElfLibraryPairFixture.rebuilt(
-            folder, source.replace("ALIGN", "0").replace("TARGET", "__stop_first"));
+    byte[] rebuiltElf =
+        ElfLibraryPairFixture.compileAsRebuilt(
+            tempDir, source.replace("ALIGN", "0").replace("TARGET", "__stop_first"));
     // Where lld turns a load from the GOT into an address, it still emits R_X86_64_REX_GOTPCRELX.
-    var relocations = ElfLibraryPairFixture.section(rebuilt, ".rela.text");
-    rebuilt[(int) (relocations.offset() + relocations.size() - 16)] = 42;
-    byte[] published =
-        ElfLibraryPairFixture.published(
-            folder, source.replace("ALIGN", alignment).replace("TARGET", target));
-    ElfEquivalenceResult result = ElfEquivalenceProver.compare(published, rebuilt);
-    assertThat(result.proven()).as("%s", result).isEqualTo(proven);
+    var relocations = ElfLibraryPairFixture.findSection(rebuiltElf, ".rela.text");
+    rebuiltElf[(int) (relocations.fileOffset() + relocations.size() - 16)] = 42;
+    byte[] publishedElf =
+        ElfLibraryPairFixture.compileAsPublished(
+            tempDir, source.replace("ALIGN", alignment).replace("TARGET", target));
+    ElfEquivalenceResult result = ElfEquivalenceProver.compare(publishedElf, rebuiltElf);
+    assertThat(result.isProven()).as("%s", result).isEqualTo(expectProven);
   }
 }

@@ -9,64 +9,70 @@ import org.asaman.proof.compare.TextLineComparer;
 import org.junit.jupiter.api.Test;
 
 class FindingPreviewLineSelectorTest {
-  private static List<String> ofAdded(String path, String text) {
-    VerificationFinding added =
+  private static List<String> previewAddedFile(String path, String text) {
+    VerificationFinding finding =
         VerificationFinding.of(FindingType.ADDED_FILE, path)
-            .showing(Optional.of(new FileTextExcerpt(text.lines().toList(), false)));
-    return FindingPreviewLineSelector.of(added, 2).stream()
+            .withExcerpt(Optional.of(new FileTextExcerpt(text.lines().toList(), false)));
+    return FindingPreviewLineSelector.selectLines(finding, 2).stream()
         .map(FindingPreviewLineSelector.Line::text)
         .toList();
   }
 
-  private static VerificationFinding changed(String published, String source) {
+  private static VerificationFinding createChangedFileFinding(String published, String source) {
     return new VerificationFinding(
         FindingType.CHANGED_FILE,
         "a.py",
         true,
         true,
-        TextLineComparer.ignoringLineEnds(
+        TextLineComparer.compareIgnoringLineEndings(
             "a.py", published.getBytes(UTF_8), source.getBytes(UTF_8)));
   }
 
   @Test
-  void showsCodeAndNoHeader() {
+  void omitsHeaderCommentsAndImportsFromPreview() {
     assertThat(
-            ofAdded(
+            previewAddedFile(
                 "a.py",
                 "# Copyright\n\"\"\"About\nthis.\n\"\"\"\n\nimport os\n# why\nrun()\nmore()"))
         .containsExactly("run()", "more()");
-    assertThat(ofAdded("a.js", "/*\n * Copyright\n */\n// more\nrun()")).containsExactly("run()");
-    assertThat(ofAdded("a.py", "# only this")).containsExactly("# only this");
+    assertThat(previewAddedFile("a.js", "/*\n * Copyright\n */\n// more\nrun()"))
+        .containsExactly("run()");
+    assertThat(previewAddedFile("a.py", "# only this")).containsExactly("# only this");
   }
 
   @Test
-  void hidesNoCodeThatSharesALineWithTheHeader() {
-    assertThat(ofAdded("a.py", "'''About\n'''; run()\nmore()"))
+  void previewsCodeOnSameLineAsHeaderComment() {
+    assertThat(previewAddedFile("a.py", "'''About\n'''; run()\nmore()"))
         .containsExactly("'''; run()", "more()");
-    assertThat(ofAdded("a.js", "/* a */ run() /* b */\nmore()"))
+    assertThat(previewAddedFile("a.js", "/* a */ run() /* b */\nmore()"))
         .containsExactly("/* a */ run() /* b */", "more()");
   }
 
   @Test
-  void showsBothSidesOfAChange() {
-    assertThat(FindingPreviewLineSelector.of(changed("a\nCHECK = False\n", "a\nCHECK = True\n"), 3))
+  void previewsOldAndNewVersionOfChangedLine() {
+    assertThat(
+            FindingPreviewLineSelector.selectLines(
+                createChangedFileFinding("a\nCHECK = False\n", "a\nCHECK = True\n"), 3))
         .containsExactly(
             new FindingPreviewLineSelector.Line(false, "CHECK = True"),
             new FindingPreviewLineSelector.Line(true, "CHECK = False"));
   }
 
   @Test
-  void saysWhatDiffersWhereNoLineIsNew() {
-    assertThat(ResultAndFindingFormatter.what(changed("a\n", "a\ncheck()\n")))
+  void describesRemovedOrMovedLineWhenNoLineWasAdded() {
+    assertThat(
+            ResultAndFindingFormatter.describeFinding(
+                createChangedFileFinding("a\n", "a\ncheck()\n")))
         .isEqualTo("lacks a line that the source gives: check()");
-    assertThat(ResultAndFindingFormatter.what(changed("b\na\n", "a\nb\n")))
+    assertThat(
+            ResultAndFindingFormatter.describeFinding(createChangedFileFinding("b\na\n", "a\nb\n")))
         .isEqualTo("has a line in another place than the source: b");
   }
 
   @Test
-  void mentionsNoRebuildThatDidNotRun() {
+  void describesAddedBinaryWithoutMentioningRebuild() {
     assertThat(
-            ResultAndFindingFormatter.what(
+            ResultAndFindingFormatter.describeFinding(
                 VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.so")))
         .isEqualTo("is not in the source distribution");
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ObsoleteAllowEntryTest {
-  private static final WheelVerificationResult TRACED =
+  private static final WheelVerificationResult QUICK_CHECKED_WHEEL =
       WheelVerificationResult.of(
           new DistributionFileId("a-b", "2", "a_b-2-py3-none-any.whl", "00"),
           new QuickCheckResult(List.of(), List.of(), false));
@@ -40,26 +40,31 @@ class ObsoleteAllowEntryTest {
     "gone==1, DIFFERS, true, uv.lock, gone==1, ''",
     "gone==1, DIFFERS, true, requirements.txt, other, ''"
   })
-  void warnsOnlyOnEvidence(
-      String pin,
+  void reportsAllowEntryAsObsoleteOnlyIfProvablyUnneeded(
+      String requirement,
       VerificationResultLabel result,
-      boolean rebuilt,
-      String input,
-      String leftOut,
-      String why) {
-    Release release = Release.parse(pin);
+      boolean wasRebuilt,
+      String inputFile,
+      String skippedItem,
+      String expectedReason) {
+    Release release = Release.parse(requirement);
     WheelVerificationResult wheel =
-        rebuilt ? TRACED.with(WheelToSdistStageResult.of(WheelMatchLevel.MATCH, "")) : TRACED;
+        wasRebuilt
+            ? QUICK_CHECKED_WHEEL.withWheelComparison(
+                WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""))
+            : QUICK_CHECKED_WHEEL;
     VerificationRunResult run =
         new VerificationRunResult(
-            List.of(VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
+            List.of(
+                VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).evaluate(wheel)),
             new VerificationCoverage(
                 Optional.empty(),
                 List.of(
-                    new VerificationCoverage.LeftOut(VerificationCoverage.Reason.MARKER, leftOut)),
+                    new VerificationCoverage.SkippedItem(
+                        VerificationCoverage.SkipReason.MARKER, skippedItem)),
                 List.of(),
                 false));
-    VerificationConfig.AllowEntry exception =
+    VerificationConfig.AllowEntry allowEntry =
         new VerificationConfig.AllowEntry(
             release.name(),
             Optional.of(release.version()),
@@ -68,19 +73,19 @@ class ObsoleteAllowEntryTest {
             "read it",
             List.of());
     assertThat(
-            ObsoleteAllowEntry.of(
-                    exception, run, input.isEmpty() ? List.of() : List.of(Path.of(input)))
-                .map(stale -> stale.why().name())
+            ObsoleteAllowEntry.checkUnusedEntry(
+                    allowEntry, run, inputFile.isEmpty() ? List.of() : List.of(Path.of(inputFile)))
+                .map(obsoleteEntry -> obsoleteEntry.reason().name())
                 .orElse(""))
-        .isEqualTo(why);
+        .isEqualTo(expectedReason);
   }
 
   @Test
-  void keepsWhatQuickRunsStillNeed() {
+  void keepsAllowEntryStillNeededByQuickCheck() {
     WheelVerificationResult wheel =
-        TRACED
-            .with(WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""))
-            .withScreening(
+        QUICK_CHECKED_WHEEL
+            .withWheelComparison(WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""))
+            .withQuickCheck(
                 Optional.of(
                     new QuickCheckResult(
                         List.of(VerificationFinding.of(FindingType.ADDED_FILE, "made.py")),
@@ -88,13 +93,14 @@ class ObsoleteAllowEntryTest {
                         false)));
     VerificationRunResult run =
         new VerificationRunResult(
-            List.of(VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
+            List.of(
+                VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).evaluate(wheel)),
             VerificationCoverage.NONE);
     Release release = Release.parse("a-b==2");
     assertThat(List.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED))
         .allSatisfy(result ->
             assertThat(
-                    ObsoleteAllowEntry.of(
+                    ObsoleteAllowEntry.checkUnusedEntry(
                         new VerificationConfig.AllowEntry(
                             release.name(),
                             Optional.of(release.version()),

@@ -27,19 +27,19 @@ class VerificationPolicyTest {
   private static final DistributionFileId WHEEL =
       new DistributionFileId("tool", "1.0", "tool-1.0-py3-none-any.whl", "a".repeat(64));
 
-  private static WheelVerificationResult wheel(WheelMatchLevel result) {
+  private static WheelVerificationResult createResult(WheelMatchLevel result) {
     return WheelVerificationResult.of(WHEEL, WheelToSdistStageResult.of(result, ""));
   }
 
-  private static VerificationPolicy allowing(Path folder, String result, String sha256)
-      throws IOException {
+  private static VerificationPolicy createPolicyWithAllowEntry(
+      Path directory, String result, String sha256) throws IOException {
     Files.writeString(
-        folder.resolve("asaman.toml"),
+        directory.resolve("asaman.toml"),
         "[verify]\nallow = [{ package = 'tool==1.0', result = '%s', sha256 = '%s', reason = 'read' }]\n"
             .formatted(result, sha256));
     return VerificationPolicy.of(
         Optional.empty(),
-        UnixFileOwnership.readConfigBeside(folder.resolve("requirements.txt")).verify());
+        UnixFileOwnership.readConfigBeside(directory.resolve("requirements.txt")).verify());
   }
 
   @ParameterizedTest
@@ -51,52 +51,60 @@ class VerificationPolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void aResultWorseThanRequiredFails(
-      VerificationResultLabel require, WheelMatchLevel result, boolean fails) {
+  void failsWheelBelowRequiredMatchLevel(
+      VerificationResultLabel requiredLevel, WheelMatchLevel result, boolean expectFailure) {
     assertThat(
-            VerificationPolicy.of(Optional.ofNullable(require), VerificationConfig.NONE)
-                .decide(wheel(result))
+            VerificationPolicy.of(Optional.ofNullable(requiredLevel), VerificationConfig.NONE)
+                .evaluate(createResult(result))
                 .fails())
-        .isEqualTo(fails);
+        .isEqualTo(expectFailure);
   }
 
   @Test
-  void anExceptionCoversOnlyThePublishedFileThatItNames(@TempDir Path folder) throws IOException {
-    WheelVerificationResult differs = wheel(WheelMatchLevel.DIFFERS);
-    VerificationPolicy policy = allowing(folder, "differs", WHEEL.sha256());
-    assertThat(policy.decide(differs).wheel().ruling()).isEqualTo(PolicyDecisionStatus.ALLOWED);
+  void appliesAllowEntryOnlyToPublishedWheelWithMatchingHash(@TempDir Path directory)
+      throws IOException {
+    WheelVerificationResult differingWheel = createResult(WheelMatchLevel.DIFFERS);
+    VerificationPolicy policy = createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256());
+    assertThat(policy.evaluate(differingWheel).wheelDecision().status())
+        .isEqualTo(PolicyDecisionStatus.ALLOWED);
     assertThat(
             policy
-                .decide(
-                    differs.with(
-                        WheelPublicationInfo.NOT_ASKED.with(WheelPublicationInfo.Status.ALTERED)))
-                .wheel()
-                .ruling())
+                .evaluate(
+                    differingWheel.withPublication(
+                        WheelPublicationInfo.INDEX_NOT_QUERIED.withStatus(
+                            WheelPublicationInfo.Status.ALTERED)))
+                .wheelDecision()
+                .status())
         .isEqualTo(PolicyDecisionStatus.FAILS);
-    assertThat(allowing(folder, "differs", "b".repeat(64)).decide(differs).wheel().ruling())
+    assertThat(
+            createPolicyWithAllowEntry(directory, "differs", "b".repeat(64))
+                .evaluate(differingWheel)
+                .wheelDecision()
+                .status())
         .isEqualTo(PolicyDecisionStatus.FAILS);
   }
 
   @Test
-  void oneRebuildIsNoQuorumOfTwo() {
-    WheelVerificationResult alone =
-        wheel(WheelMatchLevel.MATCH)
-            .countedWith(new TrustedBuilderVotes(2, WheelMatchLevel.COMPILED, List.of()));
+  void leavesSingleRebuildUnconfirmedWhenQuorumIsTwo() {
+    WheelVerificationResult locallyRebuiltWheel =
+        createResult(WheelMatchLevel.MATCH)
+            .withVotesIncludingLocal(
+                new TrustedBuilderVotes(2, WheelMatchLevel.COMPILED, List.of()));
     assertThat(
             VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE)
-                .decide(alone)
-                .wheel()
-                .ruling())
+                .evaluate(locallyRebuiltWheel)
+                .wheelDecision()
+                .status())
         .isEqualTo(PolicyDecisionStatus.UNCONFIRMED);
   }
 
   @Test
-  void whatWasNotRunFailsUnlessThereIsNoWheel() {
+  void failsUncheckedReleaseUnlessReleaseHasNoWheel() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
     assertThat(MismatchOrFailureCause.values())
         .filteredOn(cause ->
             !policy
-                .decide(
+                .evaluate(
                     WheelVerificationResult.of(
                         WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of())))
                 .fails())
@@ -104,15 +112,23 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void anAlteredFileCannotBeAccepted() {
+  void doesNotOfferToAcceptWheelThatDiffersFromIndexCopy() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
-    assertThat(policy.decide(wheel(WheelMatchLevel.DIFFERS)).wheel().review().open()).hasSize(1);
     assertThat(
             policy
-                .decide(wheel(WheelMatchLevel.DIFFERS).with(WheelPublicationInfo.Status.ALTERED))
-                .wheel()
-                .review()
-                .open())
+                .evaluate(createResult(WheelMatchLevel.DIFFERS))
+                .wheelDecision()
+                .violations()
+                .unacceptedViolations())
+        .hasSize(1);
+    assertThat(
+            policy
+                .evaluate(
+                    createResult(WheelMatchLevel.DIFFERS)
+                        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED))
+                .wheelDecision()
+                .violations()
+                .unacceptedViolations())
         .isEmpty();
   }
 }

@@ -32,17 +32,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The real backend judges its model, on random projects. `-Dcases=300` runs the long form, and
 /// `-Dseed=N` other projects. `-Dbackends=flit,pdm` chooses among the backends.
 class BuildBackendSimulatorPropertyTest {
-  private static final int CASES = Integer.getInteger("cases", 4);
+  private static final int CASE_COUNT = Integer.getInteger("cases", 4);
   private static final int SEED = Integer.getInteger("seed", 1);
 
-  @TempDir static Path tools;
-  @TempDir Path folder;
-  private int inexact;
+  @TempDir static Path venvDirectory;
+  @TempDir Path tempDir;
+  private int inexactPredictionCount;
 
   @BeforeAll
   static void installBackends() throws Exception {
-    run("python3", "-m", "venv", tools.toString());
-    run(tools + "/bin/pip", "install", "-q", "--no-deps", "-r", "src/test/python/backends.txt");
+    run("python3", "-m", "venv", venvDirectory.toString());
+    run(
+        venvDirectory + "/bin/pip",
+        "install",
+        "-q",
+        "--no-deps",
+        "-r",
+        "src/test/python/backends.txt");
   }
 
   static String[] backends() {
@@ -58,31 +64,37 @@ class BuildBackendSimulatorPropertyTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void plansWhatTheBackendBuildsAndPassesNothingElse(String backend) throws Exception {
+  void predictsWheelContentsOfRealBackendAndDetectsTampering(String backend) throws Exception {
     run(
-        tools + "/bin/python",
+        venvDirectory + "/bin/python",
         "src/test/python/random_projects.py",
         backend,
         "" + SEED,
-        "" + CASES,
-        folder.toString());
+        "" + CASE_COUNT,
+        tempDir.toString());
     SoftAssertions softly = new SoftAssertions();
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
-      for (int i = 0; i < CASES; i++) {
-        check(
+    try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"))) {
+      for (int i = 0; i < CASE_COUNT; i++) {
+        checkProject(
             softly,
             store,
-            folder.resolve("" + i),
+            tempDir.resolve("" + i),
             new Random(SEED + i),
             backend + ", seed " + SEED + ", project " + i);
       }
     }
-    System.out.println(backend + ": " + inexact + " of " + CASES + " plans leave a file in doubt");
-    softly.assertThat(inexact).isLessThanOrEqualTo(1 + CASES / 3);
+    System.out.println(
+        backend
+            + ": "
+            + inexactPredictionCount
+            + " of "
+            + CASE_COUNT
+            + " plans leave a file in doubt");
+    softly.assertThat(inexactPredictionCount).isLessThanOrEqualTo(1 + CASE_COUNT / 3);
     softly.assertAll();
   }
 
-  private void check(
+  private void checkProject(
       SoftAssertions softly, DiskCacheStore store, Path project, Random random, String label)
       throws Exception {
     Path repository = project.resolve("repository");
@@ -92,132 +104,152 @@ class BuildBackendSimulatorPropertyTest {
     Path sdist = project.resolve("honest/demo-1.0.tar.gz");
     Path wheel = project.resolve("honest/wheel.zip");
     WheelName name = WheelName.parse(Files.readString(project.resolve("honest/name")));
-    String about = label + "\n" + Files.readString(project.resolve("settings"));
-    Map<String, String> honest = installed(wheel);
-    Map<String, String> ofCommit = installed(project.resolve("commit/wheel.zip"));
-    Map<String, String> sources;
+    String description = label + "\n" + Files.readString(project.resolve("settings"));
+    Map<String, String> originalFiles = readInstalledFiles(wheel);
+    Map<String, String> commitWheelFiles = readInstalledFiles(project.resolve("commit/wheel.zip"));
+    Map<String, String> sdistFiles;
     // Versions of a backend, or two runs of it, disagree on these.
-    Set<String> doubtful = new HashSet<>();
-    boolean open;
+    Set<String> optionalPaths = new HashSet<>();
+    boolean isPredictionIncomplete;
     try (SdistFileTree source = VerificationStagesFixture.sdist(store, sdist)) {
-      PredictedWheelContents plan =
-          StaticallyAnalyzedProject.read(source, VerificationStagesFixture.RELEASE).plan();
-      sources = texts(source);
-      open = plan.isOpen();
-      plan.files().keySet().stream()
-          .filter(path -> plan.files().get(path).need() == PredictedWheelContents.Need.OPTIONAL)
-          .forEach(doubtful::add);
-      inexact += plan.isOpen() || !doubtful.isEmpty() ? 1 : 0;
+      PredictedWheelContents prediction =
+          StaticallyAnalyzedProject.analyze(source, VerificationStagesFixture.RELEASE)
+              .predictedContents();
+      sdistFiles = readAllFiles(source);
+      isPredictionIncomplete = prediction.isIncomplete();
+      prediction.files().keySet().stream()
+          .filter(path ->
+              prediction.files().get(path).presence()
+                  == PredictedWheelContents.ExpectedPresence.OPTIONAL)
+          .forEach(optionalPaths::add);
+      inexactPredictionCount += prediction.isIncomplete() || !optionalPaths.isEmpty() ? 1 : 0;
       softly
-          .assertThat(without(doubtful, plan.files()).keySet())
-          .as(about)
+          .assertThat(excludePaths(optionalPaths, prediction.files()).keySet())
+          .as(description)
           .containsExactlyInAnyOrderElementsOf(
-              without(doubtful, honest).keySet().stream()
-                  .filter(path -> !honest.get(path).startsWith("\177ELF"))
+              excludePaths(optionalPaths, originalFiles).keySet().stream()
+                  .filter(path -> !originalFiles.get(path).startsWith("\177ELF"))
                   .toList());
     }
     softly
-        .assertThat(names(VerificationStagesFixture.quick(store, sdist, name, wheel)))
-        .as(about)
+        .assertThat(
+            describeFindings(VerificationStagesFixture.runQuickCheck(store, sdist, name, wheel)))
+        .as(description)
         .isEmpty();
     softly
-        .assertThat(names(VerificationStagesFixture.repository(store, repository, sdist, wheel)))
-        .as(about)
+        .assertThat(
+            describeFindings(
+                VerificationStagesFixture.compareWithCommit(store, repository, sdist, wheel)))
+        .as(description)
         .isEmpty();
     for (int i = 0; i < 8; i++) {
-      Path changed = VerificationStagesFixture.zip(folder, "", changed(wheel, sources, random));
-      if (VerificationStagesFixture.quick(store, sdist, name, changed).isEmpty()) {
-        Map<String, String> passed = without(doubtful, installed(changed));
+      Path tamperedWheel =
+          VerificationStagesFixture.writeZip(
+              tempDir, "", tamperWithWheel(wheel, sdistFiles, random));
+      if (VerificationStagesFixture.runQuickCheck(store, sdist, name, tamperedWheel).isEmpty()) {
+        Map<String, String> acceptedFiles =
+            excludePaths(optionalPaths, readInstalledFiles(tamperedWheel));
         // An open plan allows further copies of the source's files.
-        passed
+        acceptedFiles
             .entrySet()
             .removeIf(file ->
-                open
-                    && !honest.containsKey(file.getKey())
-                    && sources.containsValue(file.getValue()));
+                isPredictionIncomplete
+                    && !originalFiles.containsKey(file.getKey())
+                    && sdistFiles.containsValue(file.getValue()));
         softly
-            .assertThat(passed)
-            .as("changed wheel of " + about)
-            .isEqualTo(without(doubtful, honest));
+            .assertThat(acceptedFiles)
+            .as("changed wheel of " + description)
+            .isEqualTo(excludePaths(optionalPaths, originalFiles));
       }
     }
-    Path otherSdist = project.resolve("changed/demo-1.0.tar.gz");
-    Path otherWheel = project.resolve("changed/wheel.zip");
-    if (Files.exists(otherWheel)
-        && VerificationStagesFixture.quick(store, otherSdist, name, otherWheel).isEmpty()
-        && VerificationStagesFixture.repository(store, repository, otherSdist, otherWheel)
+    Path modifiedSdist = project.resolve("changed/demo-1.0.tar.gz");
+    Path modifiedWheel = project.resolve("changed/wheel.zip");
+    if (Files.exists(modifiedWheel)
+        && VerificationStagesFixture.runQuickCheck(store, modifiedSdist, name, modifiedWheel)
+            .isEmpty()
+        && VerificationStagesFixture.compareWithCommit(
+                store, repository, modifiedSdist, modifiedWheel)
             .isEmpty()) {
       // An sdist may leave out files that a build of the commit installs. Both builds are honest.
-      Map<String, String> found = code(without(doubtful, installed(otherWheel)));
+      Map<String, String> modifiedFiles =
+          blankElfContents(excludePaths(optionalPaths, readInstalledFiles(modifiedWheel)));
       for (String path :
-          Stream.concat(found.keySet().stream(), without(doubtful, honest).keySet().stream())
+          Stream.concat(
+                  modifiedFiles.keySet().stream(),
+                  excludePaths(optionalPaths, originalFiles).keySet().stream())
               .toList()) {
         softly
-            .assertThat(found.get(path))
-            .as(path + " of the changed sdist of " + about)
-            .isIn(code(honest).get(path), code(ofCommit).get(path));
+            .assertThat(modifiedFiles.get(path))
+            .as(path + " of the changed sdist of " + description)
+            .isIn(
+                blankElfContents(originalFiles).get(path),
+                blankElfContents(commitWheelFiles).get(path));
       }
     }
   }
 
-  private static <T> Map<String, T> without(Set<String> paths, Map<String, T> files) {
-    Map<String, T> rest = new TreeMap<>(files);
-    rest.keySet().removeAll(paths);
-    return rest;
+  private static <T> Map<String, T> excludePaths(Set<String> paths, Map<String, T> files) {
+    Map<String, T> remainingFiles = new TreeMap<>(files);
+    remainingFiles.keySet().removeAll(paths);
+    return remainingFiles;
   }
 
-  private static List<String> names(List<VerificationFinding> findings) {
+  private static List<String> describeFindings(List<VerificationFinding> findings) {
     return findings.stream()
-        .map(one -> one.member() + " " + ResultAndFindingFormatter.what(one))
+        .map(finding -> finding.path() + " " + ResultAndFindingFormatter.describeFinding(finding))
         .toList();
   }
 
   /// Two builds of a program need not have the same bytes.
-  private static Map<String, String> code(Map<String, String> files) {
-    Map<String, String> code = new TreeMap<>(files);
-    code.replaceAll((_, text) -> text.startsWith("\177ELF") ? "" : text);
-    return code;
+  private static Map<String, String> blankElfContents(Map<String, String> files) {
+    Map<String, String> normalizedFiles = new TreeMap<>(files);
+    normalizedFiles.replaceAll((_, text) -> text.startsWith("\177ELF") ? "" : text);
+    return normalizedFiles;
   }
 
   /// Adds, drops, moves or swaps a file. Machine code is not checked, so it stays.
-  private static Map<String, String> changed(
-      Path wheel, Map<String, String> sources, Random random) {
+  private static Map<String, String> tamperWithWheel(
+      Path wheel, Map<String, String> sdistFiles, Random random) {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {
-      Map<String, String> files = texts(tree);
+      Map<String, String> files = readAllFiles(tree);
       List<String> paths =
           files.keySet().stream()
               .filter(path ->
-                  !VerificationFinding.isInfo(path) && !files.get(path).startsWith("\177ELF"))
+                  !VerificationFinding.isDistInfoPath(path)
+                      && !files.get(path).startsWith("\177ELF"))
               .toList();
       String path = paths.get(random.nextInt(paths.size()));
-      String source = List.copyOf(sources.keySet()).get(random.nextInt(sources.size()));
+      String source = List.copyOf(sdistFiles.keySet()).get(random.nextInt(sdistFiles.size()));
       switch (random.nextInt(5)) {
-        case 0 -> files.put(source.replaceFirst("^src/", ""), sources.get(source));
+        case 0 -> files.put(source.replaceFirst("^src/", ""), sdistFiles.get(source));
         case 1 ->
             files.put(
-                ArchiveMemberPaths.folder(path) + ArchiveMemberPaths.name(source),
-                sources.get(source));
+                ArchiveMemberPaths.parentDirectory(path) + ArchiveMemberPaths.fileName(source),
+                sdistFiles.get(source));
         case 2 -> files.remove(path);
-        case 3 -> files.put("demo/moved/" + ArchiveMemberPaths.name(path), files.remove(path));
-        default -> files.put(path, sources.get(source));
+        case 3 -> files.put("demo/moved/" + ArchiveMemberPaths.fileName(path), files.remove(path));
+        default -> files.put(path, sdistFiles.get(source));
       }
       return files;
     }
   }
 
-  private static Map<String, String> installed(Path wheel) {
+  private static Map<String, String> readInstalledFiles(Path wheel) {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {
-      Map<String, String> files = texts(tree.installed(VerificationStagesFixture.RELEASE));
-      files.keySet().removeIf(path -> path.startsWith(WheelFileTree.INFO));
+      Map<String, String> files =
+          readAllFiles(tree.toInstalledLayout(VerificationStagesFixture.RELEASE));
+      files.keySet().removeIf(path -> path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
       return files;
     }
   }
 
-  private static Map<String, String> texts(FileTree tree) {
-    Map<String, String> texts = new TreeMap<>();
+  private static Map<String, String> readAllFiles(FileTree tree) {
+    Map<String, String> contentByPath = new TreeMap<>();
     tree.paths()
         .forEach(path ->
-            texts.put(path, FileContentClassifier.text(tree.head(path, Integer.MAX_VALUE))));
-    return texts;
+            contentByPath.put(
+                path,
+                FileContentClassifier.decodeLatin1(tree.readFirstBytes(path, Integer.MAX_VALUE))));
+    return contentByPath;
   }
 }

@@ -16,14 +16,14 @@ import org.asaman.proof.tree.FileTree;
 public final class ProjectBuildSettingsFuzzTarget {
   private ProjectBuildSettingsFuzzTarget() {}
 
-  private record InMemory(TreeMap<String, byte[]> files) implements FileTree {
+  private record InMemoryFileTree(TreeMap<String, byte[]> files) implements FileTree {
     @Override
     public boolean isExecutable(String path) {
       return false;
     }
 
     @Override
-    public boolean isLink(String path) {
+    public boolean isSymlink(String path) {
       return false;
     }
 
@@ -38,21 +38,23 @@ public final class ProjectBuildSettingsFuzzTarget {
     }
 
     @Override
-    public Optional<byte[]> content(String path, int most) {
+    public Optional<byte[]> readBytes(String path, int maxBytes) {
       return Optional.ofNullable(files.get(path));
     }
   }
 
-  public static void read(String name, byte[] data) {
-    DeclaredProjectMetadata metadata = of(Map.of(name, data)).metadata();
-    List<DeclaredRequirement> lines = metadata.requirements().possible();
+  public static void read(String configFileName, byte[] data) {
+    DeclaredProjectMetadata metadata = analyzeProject(Map.of(configFileName, data)).metadata();
+    List<DeclaredRequirement> requirements = metadata.requirements().possibleItems();
     var _ =
         new RequirementSetComparer(
-                lines.stream().skip(1).toList(), ProjectName.of("demo"), metadata.pythons())
-            .lacks(lines);
+                requirements.stream().skip(1).toList(),
+                ProjectName.of("demo"),
+                metadata.requiresPython())
+            .findUncovered(requirements);
   }
 
-  static StaticallyAnalyzedProject of(Map<String, byte[]> settings) {
+  static StaticallyAnalyzedProject analyzeProject(Map<String, byte[]> configFiles) {
     TreeMap<String, byte[]> files = new TreeMap<>();
     for (String path :
         List.of(
@@ -65,7 +67,8 @@ public final class ProjectBuildSettingsFuzzTarget {
     }
     files.put(
         "setup.cfg", "[options]\npackages = find:\ninclude_package_data = true\n".getBytes(UTF_8));
-    files.putAll(settings);
-    return StaticallyAnalyzedProject.read(new InMemory(files), Release.parse("demo==1.0"));
+    files.putAll(configFiles);
+    return StaticallyAnalyzedProject.analyze(
+        new InMemoryFileTree(files), Release.parse("demo==1.0"));
   }
 }

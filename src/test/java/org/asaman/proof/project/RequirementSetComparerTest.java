@@ -37,12 +37,15 @@ class RequirementSetComparerTest {
               a; extra == 'x_y' | demo[x_y]; extra != 'other' | false
               a | a @ https://example.org/a.zip | false
           """)
-  void comparesWhatGetsInstalled(String declared, String found, boolean covered) {
-    RequirementSetComparer set =
+  void comparesRequirementsByMeaningRatherThanSpelling(
+      String declaredRequirement, String actualRequirement, boolean expectCovered) {
+    RequirementSetComparer comparer =
         new RequirementSetComparer(
-            List.of(DeclaredRequirement.parse(declared)),
+            List.of(DeclaredRequirement.parse(declaredRequirement)),
             ProjectName.of("demo"),
-            DeclaredRequirement.specifiers(">=3.8"));
-    assertThat(set.lacks(List.of(DeclaredRequirement.parse(found))).isEmpty()).isEqualTo(covered);
+            DeclaredRequirement.tryParseSpecifiers(">=3.8"));
+    assertThat(
+            comparer.findUncovered(List.of(DeclaredRequirement.parse(actualRequirement))).isEmpty())
+        .isEqualTo(expectCovered);
   }
 }

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SetupPyStaticEvaluatorTest {
-  private static PartiallyKnownList<String> requirements(String script) {
-    return ProjectBuildSettingsFuzzTarget.of(
+  private static PartiallyKnownList<String> evaluateRequirements(String script) {
+    return ProjectBuildSettingsFuzzTarget.analyzeProject(
             Map.of("setup.py", script.replace("|", "\n").getBytes(UTF_8)))
         .metadata()
         .requirements()
@@ -27,14 +27,14 @@ class SetupPyStaticEvaluatorTest {
         "with open('requirements.txt') as f:|  r = [x.strip() for x in f if not x.startswith('#')]|setup(install_requires=r)",
         "r = ['a>=1']|if False:|  r.append('marker')|setup(install_requires=r)"
       })
-  void followsLiterals(String script) {
-    assertThat(requirements(script)).isEqualTo(PartiallyKnownList.of(List.of("a>=1")));
+  void resolvesInstallRequiresFromStaticExpressions(String script) {
+    assertThat(evaluateRequirements(script)).isEqualTo(PartiallyKnownList.of(List.of("a>=1")));
   }
 
   @Test
-  void takesBothWaysOfACondition() {
+  void treatsConditionalRequirementAsPossibleButNotCertain() {
     assertThat(
-            requirements(
+            evaluateRequirements(
                 "r = ['a']|if sys.platform == 'win32':|  r += ['b']|setup(install_requires=r)"))
         .isEqualTo(new PartiallyKnownList<>(List.of("a"), List.of("a", "b"), false));
   }
@@ -48,21 +48,25 @@ class SetupPyStaticEvaluatorTest {
         "# coding: utf-7|setup()",
         "s = 'ab'|for a in s.split() * 9:|  pass|r = [1]|r.append(r)|setup(install_requires=r)"
       })
-  void callsTheRestUnknown(String script) {
-    assertThat(requirements(script).open()).isTrue();
+  void marksRequirementsUnknownIfSetupPyCannotBeEvaluated(String script) {
+    assertThat(evaluateRequirements(script).mayHaveUnknownItems()).isTrue();
   }
 
   @Test
-  void givesUpOnAScriptThatGrowsWithoutEnd() {
+  void stopsEvaluatingSetupPyAtSizeOrNestingLimit() {
     assertThat(
-            requirements("s = 'ab'|" + "s = s + s|".repeat(60) + "setup(install_requires=[s])")
-                .open())
+            evaluateRequirements(
+                    "s = 'ab'|" + "s = s + s|".repeat(60) + "setup(install_requires=[s])")
+                .mayHaveUnknownItems())
         .isTrue();
     assertThat(
-            requirements("setup(install_requires=" + "[".repeat(5000) + "]".repeat(5000) + ")")
-                .open())
+            evaluateRequirements(
+                    "setup(install_requires=" + "[".repeat(5000) + "]".repeat(5000) + ")")
+                .mayHaveUnknownItems())
         .isTrue();
-    assertThat(requirements("setup(install_requires=x" + ".a".repeat(50_000) + ")").open())
+    assertThat(
+            evaluateRequirements("setup(install_requires=x" + ".a".repeat(50_000) + ")")
+                .mayHaveUnknownItems())
         .isTrue();
   }
 }

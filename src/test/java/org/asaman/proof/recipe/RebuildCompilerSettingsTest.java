@@ -13,8 +13,8 @@ import org.tomlj.Toml;
 import org.tomlj.TomlTable;
 
 final class RebuildCompilerSettingsTest {
-  private static RebuildCompilerSettings withToolchainOf(String kind) throws IOException {
-    String lock = Files.readString(Path.of("src/test/frozen", kind + ".toml"));
+  private static RebuildCompilerSettings loadSettingsFromLock(String lockName) throws IOException {
+    String lock = Files.readString(Path.of("src/test/frozen", lockName + ".toml"));
     TomlTable toolchain = Toml.parse(lock).getTableOrEmpty("toolchain");
     return new RebuildCompilerSettings(
         toolchain.getString("spec"),
@@ -31,8 +31,9 @@ final class RebuildCompilerSettingsTest {
   }
 
   @Test
-  void aRecipeChoosesCompilersAndNoOtherSystem() throws IOException {
-    assertThat(withToolchainOf("compilers").pinned()).isPresent();
-    assertThatThrownBy(() -> withToolchainOf("hermetic")).hasMessageContaining("may pin a Python");
+  void acceptsPinnedCompilersButRejectsPinnedPython() throws IOException {
+    assertThat(loadSettingsFromLock("compilers").parseToolchain()).isPresent();
+    assertThatThrownBy(() -> loadSettingsFromLock("hermetic"))
+        .hasMessageContaining("may pin a Python");
   }
 }

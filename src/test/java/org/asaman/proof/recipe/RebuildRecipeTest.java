@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RebuildRecipeTest {
-  private static final String RECIPE =
+  private static final String RECIPE_JSON =
       """
       {
         "schema" : "asaman/recipe/1",
@@ -36,18 +36,18 @@ class RebuildRecipeTest {
       """
           .formatted("ab".repeat(32));
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private RebuildRecipe read(String text) throws IOException {
-    return RebuildRecipe.read(Files.writeString(folder.resolve("tool.recipe.json"), text));
+  private RebuildRecipe parseRecipe(String text) throws IOException {
+    return RebuildRecipe.read(Files.writeString(tempDir.resolve("tool.recipe.json"), text));
   }
 
   @Test
-  void whatWasWrittenIsReadBack() throws IOException {
-    RebuildRecipe recipe = read(RECIPE);
+  void roundTripsRebuildRecipeThroughJson() throws IOException {
+    RebuildRecipe recipe = parseRecipe(RECIPE_JSON);
     assertThat(recipe.tools()).hasSize(1);
     assertThat(recipe.imitation().sourceDateEpoch()).isEmpty();
-    assertThat(read(recipe.text())).isEqualTo(recipe);
+    assertThat(parseRecipe(recipe.toFileContent())).isEqualTo(recipe);
   }
 
   @ParameterizedTest(name = "{0} as {1}")
@@ -69,9 +69,9 @@ class RebuildRecipeTest {
           "options" : [ ]                          | "options" : [ "--dist-dir=/tmp" ]
           "options" : [ ]                          | "options" : [ "upload" ]
           """)
-  void whatARecipeCannotHaveIsRefused(String there, String other) {
-    assertThat(RECIPE).contains(there);
-    assertThatThrownBy(() -> read(RECIPE.replace(there, other)))
+  void rejectsRebuildRecipeWithInvalidOrUnsafeField(String validField, String invalidField) {
+    assertThat(RECIPE_JSON).contains(validField);
+    assertThatThrownBy(() -> parseRecipe(RECIPE_JSON.replace(validField, invalidField)))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class));

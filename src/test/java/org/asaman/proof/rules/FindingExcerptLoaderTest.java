@@ -14,38 +14,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FindingExcerptLoaderTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private List<VerificationFinding> read(String... names) {
-    return FindingExcerptLoader.attachInstalled(
+  private List<VerificationFinding> loadFindingsWithExcerpts(String... names) {
+    return FindingExcerptLoader.attachExcerptsFromEnvironment(
         Stream.of(names)
             .map(name -> VerificationFinding.of(FindingType.INSTALLED_STRAY, name))
             .toList(),
-        folder,
-        folder);
+        tempDir,
+        tempDir);
   }
 
   @Test
-  void largeDataCannotCrowdOutCode() throws IOException {
+  void loadsCodeExcerptsBeforeLargeDataFiles() throws IOException {
     for (String name : List.of("a", "b", "c", "d", "e")) {
-      Files.writeString(folder.resolve(name), "x".repeat(70_000));
+      Files.writeString(tempDir.resolve(name), "x".repeat(70_000));
     }
-    Files.writeString(folder.resolve("z.py"), "# note\rrun()\r\n");
-    List<VerificationFinding> found = read("a", "b", "c", "d", "e", "z.py");
-    assertThat(found.getFirst().excerpt())
+    Files.writeString(tempDir.resolve("z.py"), "# note\rrun()\r\n");
+    List<VerificationFinding> findings = loadFindingsWithExcerpts("a", "b", "c", "d", "e", "z.py");
+    assertThat(findings.getFirst().excerpt())
         .contains(new FileTextExcerpt(List.of("# note", "run()"), false));
-    assertThat(found.get(1).excerpt())
+    assertThat(findings.get(1).excerpt())
         .contains(new FileTextExcerpt(List.of("x".repeat(65_536)), true));
-    assertThat(found.getLast().excerpt()).contains(new FileTextExcerpt(List.of(), true));
+    assertThat(findings.getLast().excerpt()).contains(new FileTextExcerpt(List.of(), true));
   }
 
   @Test
-  void showsNoBinaryAndFollowsNoLink(@TempDir Path outside) throws IOException {
+  void omitsExcerptForBinarySymlinkedOrMissingFile(@TempDir Path outsideDirectory)
+      throws IOException {
     Files.createSymbolicLink(
-        folder.resolve("link.py"), Files.writeString(outside.resolve("key"), "secret"));
-    Files.createSymbolicLink(folder.resolve("out"), outside);
-    Files.writeString(folder.resolve("a.so"), "\177ELF\0");
-    assertThat(read("link.py", "out/key", "a.so", "gone.py"))
+        tempDir.resolve("link.py"), Files.writeString(outsideDirectory.resolve("key"), "secret"));
+    Files.createSymbolicLink(tempDir.resolve("out"), outsideDirectory);
+    Files.writeString(tempDir.resolve("a.so"), "\177ELF\0");
+    assertThat(loadFindingsWithExcerpts("link.py", "out/key", "a.so", "gone.py"))
         .hasSize(4)
         .allMatch(finding -> finding.excerpt().isEmpty());
   }

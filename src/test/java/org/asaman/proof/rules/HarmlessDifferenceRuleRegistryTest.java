@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class HarmlessDifferenceRuleRegistryTest {
   @Test
-  void eachRuleHasItsOwnNameInTheManual() throws IOException {
+  void requiresRuleNamesToBeUniqueAndDocumented() throws IOException {
     String manual = Files.readString(Path.of("docs/origins.md"));
-    assertThat(HarmlessDifferenceRuleRegistry.ALL)
+    assertThat(HarmlessDifferenceRuleRegistry.RULES)
         .extracting(NamedHarmlessDifferenceRule::name)
         .doesNotHaveDuplicates()
         .allSatisfy(name -> assertThat(manual.contains("`" + name + "`")).as(name).isTrue());

@@ -25,83 +25,92 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs each folder of `src/test/cases` through all links. CONTRIBUTING.md describes the files.
 class VerificationGoldenFileTest {
-  private static final Path CASES = Path.of("src/test/cases");
+  private static final Path CASES_DIRECTORY = Path.of("src/test/cases");
 
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  static List<String> cases() throws IOException {
-    try (Stream<Path> all = Files.walk(CASES)) {
-      return all.filter(path -> path.endsWith("expected.txt"))
-          .map(path -> CASES.relativize(path.getParent()).toString())
+  static List<String> listCaseNames() throws IOException {
+    try (Stream<Path> paths = Files.walk(CASES_DIRECTORY)) {
+      return paths
+          .filter(path -> path.endsWith("expected.txt"))
+          .map(path -> CASES_DIRECTORY.relativize(path.getParent()).toString())
           .sorted()
           .toList();
     }
   }
 
   @ParameterizedTest
-  @MethodSource("cases")
-  void givesTheExpectedReport(String name) throws Exception {
-    Path repository = folder.resolve("repository");
-    for (Map.Entry<String, String> file : files(name, "commit").entrySet()) {
+  @MethodSource("listCaseNames")
+  void producesVerificationReportMatchingGoldenFile(String caseName) throws Exception {
+    Path repository = tempDir.resolve("repository");
+    for (Map.Entry<String, String> file : loadCaseFiles(caseName, "commit").entrySet()) {
       Files.createDirectories(repository.resolve(file.getKey()).getParent());
       Files.writeString(repository.resolve(file.getKey()), file.getValue(), ISO_8859_1);
     }
     GitTestCommands.commitAll(repository);
-    Map<String, String> published = files(name, "built", "wheel");
+    Map<String, String> publishedFiles = loadCaseFiles(caseName, "built", "wheel");
     WheelName wheelName =
         WheelName.parse(
             "demo-1.0-"
-                + (published.keySet().stream().anyMatch(path -> path.endsWith(".so"))
+                + (publishedFiles.keySet().stream().anyMatch(path -> path.endsWith(".so"))
                     ? "cp312-abi3-linux_x86_64"
                     : "py3-none-any")
                 + ".whl");
-    Path sdist = VerificationStagesFixture.zip(folder, "demo-1.0/", files(name, "commit", "sdist"));
-    Path wheel = VerificationStagesFixture.zip(folder, "", published);
-    Path built = VerificationStagesFixture.zip(folder, "", files(name, "built"));
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
+    Path sdist =
+        VerificationStagesFixture.writeZip(
+            tempDir, "demo-1.0/", loadCaseFiles(caseName, "commit", "sdist"));
+    Path wheel = VerificationStagesFixture.writeZip(tempDir, "", publishedFiles);
+    Path rebuiltWheel =
+        VerificationStagesFixture.writeZip(tempDir, "", loadCaseFiles(caseName, "built"));
+    try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"))) {
       String report =
-          report(
+          formatReportLine(
                   "repository",
-                  VerificationStagesFixture.repository(store, repository, sdist, wheel))
-              + report("quick", VerificationStagesFixture.quick(store, sdist, wheelName, wheel))
-              + report(
+                  VerificationStagesFixture.compareWithCommit(store, repository, sdist, wheel))
+              + formatReportLine(
+                  "quick", VerificationStagesFixture.runQuickCheck(store, sdist, wheelName, wheel))
+              + formatReportLine(
                   "rebuild",
-                  VerificationStagesFixture.rebuild(store, sdist, wheelName, wheel, built));
-      assertThat(report).isEqualTo(Files.readString(CASES.resolve(name).resolve("expected.txt")));
+                  VerificationStagesFixture.compareWithRebuiltWheel(
+                      store, sdist, wheelName, wheel, rebuiltWheel));
+      assertThat(report)
+          .isEqualTo(Files.readString(CASES_DIRECTORY.resolve(caseName).resolve("expected.txt")));
     }
   }
 
-  private static String report(String depth, List<VerificationFinding> findings) {
-    return depth
+  private static String formatReportLine(String stageName, List<VerificationFinding> findings) {
+    return stageName
         + ": "
         + (findings.isEmpty()
             ? "passes"
             : findings.stream()
-                .map(one -> (one.isNote() ? "note" : one.rule()) + " " + one.member())
+                .map(finding -> (finding.isNote() ? "note" : finding.type()) + " " + finding.path())
                 .sorted()
                 .collect(Collectors.joining(", ")))
         + "\n";
   }
 
   /// Applies each list of files, from the outermost folder to that of the case.
-  private static Map<String, String> files(String name, String... lists) throws IOException {
+  private static Map<String, String> loadCaseFiles(String caseName, String... listingNames)
+      throws IOException {
     Map<String, String> files = new TreeMap<>();
-    for (String list : lists) {
-      for (String outer : ArchiveMemberPaths.above(name + "/x").reversed()) {
-        Path file = CASES.resolve(outer + list + ".txt");
-        for (String part :
+    for (String listingName : listingNames) {
+      for (String ancestorDirectory :
+          ArchiveMemberPaths.ancestorDirectories(caseName + "/x").reversed()) {
+        Path file = CASES_DIRECTORY.resolve(ancestorDirectory + listingName + ".txt");
+        for (String entry :
             (Files.exists(file) ? Files.readString(file) : "").split("(?m)^(?=== |-- )")) {
-          String[] lines = part.split("\n", 2);
-          if (part.startsWith("== ")) {
+          String[] headerAndContent = entry.split("\n", 2);
+          if (entry.startsWith("== ")) {
             files.put(
-                lines[0].substring(3),
+                headerAndContent[0].substring(3),
                 Pattern.compile("\\\\x(..)")
-                    .matcher(lines[1].replaceFirst("\\\\\n\\z", ""))
-                    .replaceAll(code ->
+                    .matcher(headerAndContent[1].replaceFirst("\\\\\n\\z", ""))
+                    .replaceAll(hexEscape ->
                         Matcher.quoteReplacement(
-                            Character.toString(Integer.parseInt(code.group(1), 16)))));
-          } else if (part.startsWith("-- ")) {
-            files.remove(lines[0].substring(3));
+                            Character.toString(Integer.parseInt(hexEscape.group(1), 16)))));
+          } else if (entry.startsWith("-- ")) {
+            files.remove(headerAndContent[0].substring(3));
           }
         }
       }

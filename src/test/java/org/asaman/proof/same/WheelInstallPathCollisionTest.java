@@ -14,18 +14,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WheelInstallPathCollisionTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
-  private List<WheelInstallPathCollision> clashes(String platform, String first, String second)
-      throws IOException {
+  private List<WheelInstallPathCollision> findCollisions(
+      String platform, String firstPath, String secondPath) throws IOException {
     Map<String, String> files = new LinkedHashMap<>();
-    files.put(first, "1");
-    files.put(second, "2");
+    files.put(firstPath, "1");
+    files.put(secondPath, "2");
     try (WheelFileTree wheel =
         new WheelFileTree(
             "d-1-py3-none-" + platform + ".whl",
-            VerificationStagesFixture.zip(folder, "", files))) {
-      return WheelInstallPathCollision.in(wheel);
+            VerificationStagesFixture.writeZip(tempDir, "", files))) {
+      return WheelInstallPathCollision.findAll(wheel);
     }
   }
 
@@ -42,11 +42,12 @@ class WheelInstallPathCollisionTest {
     "d-1.data/scripts/a, d-1.data/data/bin/a",
     "d-1.data/headers/a, d-1.data/data/include/site/python3.11/d/a"
   })
-  void namesBothMembersInTheirOrder(String one, String other) throws IOException {
-    assertThat(clashes("any", one, other))
-        .containsExactly(new WheelInstallPathCollision(one, other));
-    assertThat(clashes("linux_x86_64", other, one))
-        .containsExactly(new WheelInstallPathCollision(other, one));
+  void reportsTwoWheelFilesThatInstallToSamePath(String firstPath, String secondPath)
+      throws IOException {
+    assertThat(findCollisions("any", firstPath, secondPath))
+        .containsExactly(new WheelInstallPathCollision(firstPath, secondPath));
+    assertThat(findCollisions("linux_x86_64", secondPath, firstPath))
+        .containsExactly(new WheelInstallPathCollision(secondPath, firstPath));
   }
 
   @ParameterizedTest
@@ -56,9 +57,10 @@ class WheelInstallPathCollisionTest {
     "a, d-1.data/data/Lib/site-packages/a",
     "d-1.data/scripts/a, d-1.data/data/Scripts/a"
   })
-  void onlyLinuxTellsTheseApart(String one, String other) throws IOException {
-    assertThat(clashes("any", one, other)).hasSize(1);
-    assertThat(clashes("linux_x86_64", one, other)).isEmpty();
+  void reportsWindowsPathCollisionsUnlessWheelIsLinuxOnly(String firstPath, String secondPath)
+      throws IOException {
+    assertThat(findCollisions("any", firstPath, secondPath)).hasSize(1);
+    assertThat(findCollisions("linux_x86_64", firstPath, secondPath)).isEmpty();
   }
 
   @ParameterizedTest
@@ -68,7 +70,8 @@ class WheelInstallPathCollisionTest {
     "a, d/d-1.data/purelib/a",
     "d-1.data/data/include/x/a, d-1.data/data/include/y/a"
   })
-  void allowsOneNameInTwoPlaces(String one, String other) throws IOException {
-    assertThat(clashes("any", one, other)).isEmpty();
+  void allowsSameFileNameInDifferentInstallDirectories(String firstPath, String secondPath)
+      throws IOException {
+    assertThat(findCollisions("any", firstPath, secondPath)).isEmpty();
   }
 }

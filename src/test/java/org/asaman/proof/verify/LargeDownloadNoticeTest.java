@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 
 final class LargeDownloadNoticeTest {
   @Test
-  void onlyLargeDownloadsAreAnnounced() {
-    OptionalLong some = OptionalLong.of(60_000_000);
-    assertThat(LargeDownloadNotice.of(List.of(some))).isEmpty();
-    assertThat(LargeDownloadNotice.of(List.of(some, some, OptionalLong.empty())))
+  void showsNoticeOnlyForLargeDownloads() {
+    OptionalLong fileSize = OptionalLong.of(60_000_000);
+    assertThat(LargeDownloadNotice.forFileSizes(List.of(fileSize))).isEmpty();
+    assertThat(LargeDownloadNotice.forFileSizes(List.of(fileSize, fileSize, OptionalLong.empty())))
         .contains(new ProgressEvent.Note("files to download: 3 (at least 120 MB)"));
-    assertThat(LargeDownloadNotice.of(Collections.nCopies(200, OptionalLong.empty())))
+    assertThat(LargeDownloadNotice.forFileSizes(Collections.nCopies(200, OptionalLong.empty())))
         .contains(new ProgressEvent.Note("files to download: 200 (the index states no sizes)"));
   }
 }

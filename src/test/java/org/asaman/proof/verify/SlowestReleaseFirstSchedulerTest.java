@@ -14,33 +14,34 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class SlowestReleaseFirstSchedulerTest {
   @Test
-  void startsNativeThenLargeReleasesAndKeepsTheOrderOfResults(@TempDir Path folder)
+  void startsNativeAndLargePackagesFirstButKeepsResultOrder(@TempDir Path tempDir)
       throws InterruptedException {
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"))) {
       List<ReleaseVerificationPlan> plans =
           List.of(
-              plan("small-1-py3-none-any.whl", 10, store),
-              plan("large-1-py3-none-any.whl", 100, store),
-              plan("native-1-cp311-cp311-linux_x86_64.whl", 1, store));
-      List<String> started = new ArrayList<>();
+              createPlan("small-1-py3-none-any.whl", 10, store),
+              createPlan("large-1-py3-none-any.whl", 100, store),
+              createPlan("native-1-cp311-cp311-linux_x86_64.whl", 1, store));
+      List<String> startOrder = new ArrayList<>();
       List<ReleaseVerificationPlan> results =
           SlowestReleaseFirstScheduler.run(
               1,
               plans,
               store,
               plan -> {
-                started.add(plan.release().name().value());
+                startOrder.add(plan.release().name().value());
                 return plan;
               });
-      assertThat(started).containsExactly("native", "large", "small");
+      assertThat(startOrder).containsExactly("native", "large", "small");
       assertThat(results).isEqualTo(plans);
     }
   }
 
-  private static ReleaseVerificationPlan plan(String wheel, int bytes, DiskCacheStore store) {
-    Digest sdist = store.put(new byte[bytes]);
+  private static ReleaseVerificationPlan createPlan(
+      String wheel, int sdistBytes, DiskCacheStore store) {
+    Digest sdist = store.put(new byte[sdistBytes]);
     store.indexBySha256(sdist);
-    return ReleaseVerificationPlan.of(
+    return ReleaseVerificationPlan.forWheel(
         new WheelToVerify.Published(wheel, "0".repeat(64), Optional.of(sdist.hash())));
   }
 }

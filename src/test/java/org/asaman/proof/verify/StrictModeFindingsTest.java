@@ -29,57 +29,72 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StrictModeFindingsTest {
   private static final DistributionFileId WHEEL =
       new DistributionFileId("demo", "1.0", "demo-1.0-py3-none-any.whl", "0".repeat(64));
-  private static final List<VerificationFinding> NOTE =
+  private static final List<VerificationFinding> INFORMATIONAL_FINDINGS =
       List.of(VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.pyi").asNote());
 
-  static Stream<WheelVerificationResult> results() {
-    WheelToSdistStageResult rebuilt =
+  static Stream<WheelVerificationResult> resultsWithNotes() {
+    WheelToSdistStageResult rebuildResult =
         WheelToSdistStageResult.of(
-            Release.parse("demo==1.0"), WheelMatchLevel.REPACKED, List.of(), List.of(), NOTE);
-    GitRepositoryCheckResult.Source commit =
-        new GitRepositoryCheckResult.Source(
+            Release.parse("demo==1.0"),
+            WheelMatchLevel.REPACKED,
+            List.of(),
+            List.of(),
+            INFORMATIONAL_FINDINGS);
+    GitRepositoryCheckResult.SourceRevision commit =
+        new GitRepositoryCheckResult.SourceRevision(
             "x",
-            GitRepositoryCheckResult.ClaimedBy.SETTINGS,
+            GitRepositoryCheckResult.RepositoryUrlSource.SETTINGS,
             Optional.of("1"),
             Optional.empty(),
             Optional.empty(),
             "");
 
     return Stream.of(
-            WheelVerificationResult.of(WHEEL, new QuickCheckResult(NOTE, List.of(), false)),
-            WheelVerificationResult.of(WHEEL, rebuilt),
+            WheelVerificationResult.of(
+                WHEEL, new QuickCheckResult(INFORMATIONAL_FINDINGS, List.of(), false)),
+            WheelVerificationResult.of(WHEEL, rebuildResult),
             // All that a server keeps for its decision.
             WheelVerificationResult.of(
                 WHEEL,
                 new RebuildCheckResult(
-                    rebuilt.result(), "any words", false, true, List.of(), List.of(), List.of())),
+                    rebuildResult.matchLevel(),
+                    "any words",
+                    false,
+                    true,
+                    List.of(),
+                    List.of(),
+                    List.of())),
             WheelVerificationResult.of(WHEEL, new QuickCheckResult(List.of(), List.of(), false))
-                .withSource(
+                .withCommitComparison(
                     new GitRepositoryCheckResult(
-                        Optional.of(commit), List.of(), NOTE, List.of(), Optional.empty())))
-        .map(WheelVerificationResultJson::write)
-        .map(WheelVerificationResultJson::read);
+                        Optional.of(commit),
+                        List.of(),
+                        INFORMATIONAL_FINDINGS,
+                        List.of(),
+                        Optional.empty())))
+        .map(WheelVerificationResultJson::serialize)
+        .map(WheelVerificationResultJson::deserialize);
   }
 
-  private static boolean passes(
-      WheelVerificationResult wheel, WheelMatchLevel require, boolean strict) {
+  private static boolean passesPolicy(
+      WheelVerificationResult wheel, WheelMatchLevel requiredLevel, boolean strict) {
     return new VerificationPolicy(
-            require,
+            requiredLevel,
             VerificationConfig.NONE
                 .withFlagIf(BooleanVerificationSetting.REPOSITORY, true)
                 .withFlagIf(BooleanVerificationSetting.STRICT, strict))
-        .decide(List.of(wheel), VerificationCoverage.NONE)
+        .evaluate(List.of(wheel), VerificationCoverage.NONE)
         .passes();
   }
 
   @ParameterizedTest
-  @MethodSource("results")
-  void failsOnlyAStrictCheck(WheelVerificationResult wheel) {
-    assertThat(passes(wheel, WheelMatchLevel.COMPILED, false)).isTrue();
-    assertThat(passes(wheel, WheelMatchLevel.COMPILED, true)).isFalse();
-    for (WheelMatchLevel require :
+  @MethodSource("resultsWithNotes")
+  void failsOnInformationalFindingOnlyUnderStrictPolicy(WheelVerificationResult wheel) {
+    assertThat(passesPolicy(wheel, WheelMatchLevel.COMPILED, false)).isTrue();
+    assertThat(passesPolicy(wheel, WheelMatchLevel.COMPILED, true)).isFalse();
+    for (WheelMatchLevel requiredLevel :
         List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED, WheelMatchLevel.EQUIVALENT)) {
-      assertThat(passes(wheel, require, false)).isFalse();
+      assertThat(passesPolicy(wheel, requiredLevel, false)).isFalse();
     }
   }
 
@@ -89,27 +104,30 @@ class StrictModeFindingsTest {
     "'inert files differ; the same', false",
     "the same, true"
   })
-  void anEarlierResultKeepsItsNotes(String summary, boolean passes) {
+  void infersInformationalFindingsFromSummaryInLegacyJson(String summary, boolean expectPass) {
     String json =
-        WheelVerificationResultJson.write(
+        WheelVerificationResultJson.serialize(
             WheelVerificationResult.of(
                 WHEEL, WheelToSdistStageResult.of(WheelMatchLevel.REPACKED, summary)));
-    assertThat(passes(WheelVerificationResultJson.read(json), WheelMatchLevel.COMPILED, true))
+    assertThat(
+            passesPolicy(
+                WheelVerificationResultJson.deserialize(json), WheelMatchLevel.COMPILED, true))
         .as("today's words decide nothing")
         .isTrue();
-    WheelVerificationResult earlier =
-        WheelVerificationResultJson.read(json.replaceFirst("\"noted\" ?: ?false,", ""));
+    WheelVerificationResult legacyResult =
+        WheelVerificationResultJson.deserialize(json.replaceFirst("\"noted\" ?: ?false,", ""));
     assertThat(
-            passes(
-                WheelVerificationResultJson.read(WheelVerificationResultJson.write(earlier)),
+            passesPolicy(
+                WheelVerificationResultJson.deserialize(
+                    WheelVerificationResultJson.serialize(legacyResult)),
                 WheelMatchLevel.COMPILED,
                 true))
-        .isEqualTo(passes);
+        .isEqualTo(expectPass);
   }
 
   @Test
-  void aProofWithOtherInstructionsFailsOnlyAStrictCheck() {
-    WheelVerificationResult weaker =
+  void rejectsEquivalentButChangedMachineCodeOnlyInStrictMode() {
+    WheelVerificationResult resultWithChangedInstructions =
         WheelVerificationResult.of(
             WHEEL,
             WheelToSdistStageResult.of(
@@ -118,12 +136,16 @@ class StrictModeFindingsTest {
                 List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
                 List.of(),
                 List.of()));
-    assertThat(passes(weaker, WheelMatchLevel.COMPILED, false)).isTrue();
-    assertThat(passes(weaker, WheelMatchLevel.EQUIVALENT, false)).isTrue();
-    assertThat(passes(weaker, WheelMatchLevel.COMPILED, true)).isFalse();
+    assertThat(passesPolicy(resultWithChangedInstructions, WheelMatchLevel.COMPILED, false))
+        .isTrue();
+    assertThat(passesPolicy(resultWithChangedInstructions, WheelMatchLevel.EQUIVALENT, false))
+        .isTrue();
+    assertThat(passesPolicy(resultWithChangedInstructions, WheelMatchLevel.COMPILED, true))
+        .isFalse();
     assertThat(
-            passes(
-                weaker.with(WheelToSdistStageResult.of(WheelMatchLevel.EQUIVALENT, "")),
+            passesPolicy(
+                resultWithChangedInstructions.withWheelComparison(
+                    WheelToSdistStageResult.of(WheelMatchLevel.EQUIVALENT, "")),
                 WheelMatchLevel.EQUIVALENT,
                 true))
         .isTrue();

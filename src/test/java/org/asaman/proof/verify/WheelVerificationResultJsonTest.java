@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class WheelVerificationResultJsonTest {
   @Test
-  void aStoredResultWithoutRulesKeepsItsWords() {
-    WheelVerificationResult old =
-        WheelVerificationResultJson.read(
+  void preservesFindingMessageWhenReadingLegacyJson() {
+    WheelVerificationResult legacyResult =
+        WheelVerificationResultJson.deserialize(
             """
             {"name": "tool", "version": "1.0", "filename": "", "sha256": "", "result": "differs", "summary": "s",
              "times-copied": false, "published": null, "recipe": null, "causes": ["version-file"], "detail": [],
@@ -20,10 +20,12 @@ class WheelVerificationResultJsonTest {
                           "differences": [{"kind": "text", "place": "line 1", "hosted": "", "made": "x", "lines": ["+x"]}]}],
              "backend": "", "tries": 0, "seconds": 0}
             """);
-    VerificationFinding finding = old.outcome().findings().getFirst();
-    assertThat(ResultAndFindingFormatter.what(finding)).isEqualTo("as it was worded");
-    assertThat(finding.concern()).isEqualTo(FindingCategory.LESS);
-    assertThat(WheelVerificationResultJson.read(WheelVerificationResultJson.write(old)))
-        .isEqualTo(old);
+    VerificationFinding finding = legacyResult.wheelComparison().findings().getFirst();
+    assertThat(ResultAndFindingFormatter.describeFinding(finding)).isEqualTo("as it was worded");
+    assertThat(finding.category()).isEqualTo(FindingCategory.LESS);
+    assertThat(
+            WheelVerificationResultJson.deserialize(
+                WheelVerificationResultJson.serialize(legacyResult)))
+        .isEqualTo(legacyResult);
   }
 }

@@ -15,10 +15,10 @@ import org.asaman.formats.digest.Digest;
 
 /// Puts small but complete wheels into a folder.
 public final class TestWheels {
-  private final Path folder;
+  private final Path directory;
 
-  public TestWheels(Path folder) {
-    this.folder = folder;
+  public TestWheels(Path directory) {
+    this.directory = directory;
   }
 
   /// A pure wheel for any platform.
@@ -33,45 +33,50 @@ public final class TestWheels {
 
   /// The same with more lines of METADATA, and more files.
   public Path add(
-      String fileName, String name, String version, String metadata, Map<String, String> more)
+      String fileName,
+      String name,
+      String version,
+      String extraMetadata,
+      Map<String, String> extraFiles)
       throws IOException {
     String[] parts = fileName.split("-");
-    String info = parts[0] + "-" + parts[1] + ".dist-info/";
+    String distInfoDirectory = parts[0] + "-" + parts[1] + ".dist-info/";
     String tags = fileName.substring(0, fileName.length() - 4);
     tags =
         tags.substring(
             tags.lastIndexOf('-', tags.lastIndexOf('-', tags.lastIndexOf('-') - 1) - 1) + 1);
-    String build = parts.length == 6 ? "Build: " + parts[2] + "\n" : "";
+    String buildHeader = parts.length == 6 ? "Build: " + parts[2] + "\n" : "";
     List<String[]> files = new ArrayList<>();
     files.add(new String[] {parts[0].replace('.', '_') + ".py", "# " + fileName + "\n"});
     files.add(
         new String[] {
-          info + "METADATA",
-          "Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n" + metadata
+          distInfoDirectory + "METADATA",
+          "Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n" + extraMetadata
         });
-    more.forEach((path, text) -> files.add(new String[] {path, text}));
+    extraFiles.forEach((path, text) -> files.add(new String[] {path, text}));
     files.add(
         new String[] {
-          info + "WHEEL",
+          distInfoDirectory + "WHEEL",
           "Wheel-Version: 1.0\nGenerator: x\nRoot-Is-Purelib: true\n"
-              + build
+              + buildHeader
               + "Tag: "
               + tags
               + "\n"
         });
-    StringBuilder listed = new StringBuilder();
+    StringBuilder recordRows = new StringBuilder();
     List<CanonicalZipWriter.Item> items = new ArrayList<>();
     for (String[] file : files) {
       byte[] content = file[1].getBytes(UTF_8);
-      listed.append(file[0]).append(",sha256=").append(hash(content)).append(',');
-      listed.append(content.length).append('\n');
+      recordRows.append(file[0]).append(",sha256=").append(hashForRecord(content)).append(',');
+      recordRows.append(content.length).append('\n');
       items.add(new CanonicalZipWriter.Item(file[0], CanonicalZipWriter.Content.of(content)));
     }
-    byte[] recorded = (listed + info + "RECORD,,\n").getBytes(UTF_8);
+    byte[] recordBytes = (recordRows + distInfoDirectory + "RECORD,,\n").getBytes(UTF_8);
     items.add(
-        new CanonicalZipWriter.Item(info + "RECORD", CanonicalZipWriter.Content.of(recorded)));
-    Files.createDirectories(folder);
-    Path wheel = folder.resolve(fileName);
+        new CanonicalZipWriter.Item(
+            distInfoDirectory + "RECORD", CanonicalZipWriter.Content.of(recordBytes)));
+    Files.createDirectories(directory);
+    Path wheel = directory.resolve(fileName);
     CanonicalZipWriter.write(wheel, items, 1_309_379_017);
     return wheel;
   }
@@ -81,7 +86,7 @@ public final class TestWheels {
     return "sha256:" + Digest.of(Files.readAllBytes(wheel)).hash();
   }
 
-  private static String hash(byte[] content) {
+  private static String hashForRecord(byte[] content) {
     MessageDigest sha256 = Digest.newSha256();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(sha256.digest(content));
   }

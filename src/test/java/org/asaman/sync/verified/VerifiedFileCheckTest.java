@@ -23,16 +23,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class VerifiedFileCheckTest {
-  private static final String HEAD =
+  private static final String OUTDATED_MESSAGE =
       "verified: is not up to date; see what changed, then run asaman-generate r.txt";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestWheels wheels;
   private OutputFormat format = OutputFormat.REQUIREMENTS;
 
   @BeforeEach
   void makeWheels() throws IOException {
-    wheels = new TestWheels(folder.resolve("wheels"));
+    wheels = new TestWheels(tempDir.resolve("wheels"));
     wheels.add("foo", "1.0");
     wheels.add("foo", "2.0");
     wheels.add("bar", "1.0");
@@ -40,30 +40,31 @@ class VerifiedFileCheckTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasJustWrittenIsUpToDate(OutputFormat each) throws IOException {
-    format = each;
-    written("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1\n");
+  void acceptsFreshlyGeneratedFileAsUpToDate(OutputFormat outputFormat) throws IOException {
+    format = outputFormat;
+    writeRequirementsAndGenerate("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1\n");
 
     assertThatNoException().isThrownBy(this::check);
   }
 
   @ParameterizedTest
   @EnumSource
-  void everyProjectThatIsOtherIsNamedWithWhatIsOther(OutputFormat each) throws IOException {
-    format = each;
+  void listsEachOutdatedRequirementWithReason(OutputFormat outputFormat) throws IOException {
+    format = outputFormat;
     wheels.add("same", "1.0");
     wheels.add("marked", "1.0");
-    Path changed = wheels.add("changed", "1.0");
-    written("foo==1.0\nbar==1.0\nsame==1.0\nmarked==1.0\nchanged==1.0\n");
+    Path changedWheel = wheels.add("changed", "1.0");
+    writeRequirementsAndGenerate("foo==1.0\nbar==1.0\nsame==1.0\nmarked==1.0\nchanged==1.0\n");
 
-    Files.delete(changed);
+    Files.delete(changedWheel);
     wheels.add("changed-1.0-1-py3-none-any.whl", "changed", "1.0");
     wheels.add("new", "3.0");
-    requirements("foo==2.0\nnew==3.0\nsame==1.0\nmarked==1.0 ; os_name == 'posix'\nchanged==1.0\n");
+    writeRequirements(
+        "foo==2.0\nnew==3.0\nsame==1.0\nmarked==1.0 ; os_name == 'posix'\nchanged==1.0\n");
 
-    assertThat(problem())
+    assertThat(captureErrorLines())
         .containsExactly(
-            HEAD,
+            OUTDATED_MESSAGE,
             "  | changed==1.0 has different hashes than its wheels",
             "  | foo==1.0 must be foo==2.0",
             "  | marked==1.0 has a different marker",
@@ -72,72 +73,77 @@ class VerifiedFileCheckTest {
   }
 
   @Test
-  void whatDiffersInNothingButItsTextIsToldToo() throws IOException {
-    written("foo==1.0\n");
-    requirements("--pre\nfoo==1.0\n");
+  void reportsFileAsOutdatedWhenOnlyPipOptionsDiffer() throws IOException {
+    writeRequirementsAndGenerate("foo==1.0\n");
+    writeRequirements("--pre\nfoo==1.0\n");
 
-    assertThat(problem())
+    assertThat(captureErrorLines())
         .containsExactly(
-            HEAD,
+            OUTDATED_MESSAGE,
             "  | it lists the same wheels with other options or extras, or has text that pip and uv read differently");
   }
 
   @Test
-  void aFileThatIsNotThereIsOutOfDate() throws IOException {
-    requirements("foo==1.0\n");
+  void failsWhenGeneratedFileIsMissing() throws IOException {
+    writeRequirements("foo==1.0\n");
 
-    assertThat(problem()).containsExactly("verified: not found; run asaman-generate r.txt");
+    assertThat(captureErrorLines())
+        .containsExactly("verified: not found; run asaman-generate r.txt");
   }
 
   @Test
-  void aFileThatCannotBeReadIsOutOfDate() throws IOException {
-    written("foo==1.0\n");
-    String text = Files.readString(target());
-    Files.writeString(target(), text.replaceFirst("sha256:..", "sha256:"));
+  void reportsFileWithMalformedHashAsOutdated() throws IOException {
+    writeRequirementsAndGenerate("foo==1.0\n");
+    String text = Files.readString(outputPath());
+    Files.writeString(outputPath(), text.replaceFirst("sha256:..", "sha256:"));
 
-    assertThat(problem()).hasSize(2).first().isEqualTo(HEAD);
-    assertThat(problem().getLast()).startsWith("  | verified:2: ").contains("64 hex digits");
-    assertThat(problemWithoutWheels()).isEqualTo(problem());
+    assertThat(captureErrorLines()).hasSize(2).first().isEqualTo(OUTDATED_MESSAGE);
+    assertThat(captureErrorLines().getLast())
+        .startsWith("  | verified:2: ")
+        .contains("64 hex digits");
+    assertThat(captureErrorLinesWithoutWheels()).isEqualTo(captureErrorLines());
   }
 
   @Test
-  void ofManyDifferencesSomeAreToldAndTheOthersCounted() throws IOException {
-    written("");
+  void listsFirstTenDifferencesAndCountsRemainder() throws IOException {
+    writeRequirementsAndGenerate("");
     StringBuilder lines = new StringBuilder();
     for (int i = 10; i < 25; i++) {
       wheels.add("p" + i, "1");
       lines.append("p").append(i).append("==1\n");
     }
-    requirements(lines.toString());
+    writeRequirements(lines.toString());
 
-    assertThat(problem()).hasSize(12).last().isEqualTo("  | and 5 more");
+    assertThat(captureErrorLines()).hasSize(12).last().isEqualTo("  | and 5 more");
   }
 
   @Test
-  void withoutWheelsAllButTheHashesIsChecked() throws IOException {
-    written("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1\nfoo==1.0\n");
+  void checksVersionsAndMarkersWhenWheelsAreUnavailable() throws IOException {
+    writeRequirementsAndGenerate("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1\nfoo==1.0\n");
     assertThatNoException().isThrownBy(this::checkWithoutWheels);
 
-    requirements("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1.5\nfoo==2.0\n");
-    assertThat(problemWithoutWheels())
+    writeRequirements("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1.5\nfoo==2.0\n");
+    assertThat(captureErrorLinesWithoutWheels())
         .containsExactly(
             "r.txt:3: wheel of bar>=1.5: not found in verified; build it with asaman, then run"
                 + " asaman-generate r.txt",
             "r.txt:4: wheel of foo==2.0: not found in verified; build it with asaman, then run"
                 + " asaman-generate r.txt");
 
-    requirements("--pre\nfoo[x]==1.0 ; os_name == 'nt'\nfoo==1.0\n");
-    assertThat(problemWithoutWheels())
+    writeRequirements("--pre\nfoo[x]==1.0 ; os_name == 'nt'\nfoo==1.0\n");
+    assertThat(captureErrorLinesWithoutWheels())
         .containsExactly(
-            HEAD, "  | foo==1.0 has a different marker", "  | bar==1.0 is no longer listed");
+            OUTDATED_MESSAGE,
+            "  | foo==1.0 has a different marker",
+            "  | bar==1.0 is no longer listed");
   }
 
   @Test
-  void withoutWheelsALineWithoutAHashIsNoWheel() throws IOException {
-    requirements("foo==1.0\n");
-    Files.writeString(target(), "foo==1.0\n");
+  void treatsRequirementWithoutHashAsMissingWheel() throws IOException {
+    writeRequirements("foo==1.0\n");
+    Files.writeString(outputPath(), "foo==1.0\n");
 
-    assertThat(problemWithoutWheels())
+    assertThat(captureErrorLinesWithoutWheels())
         .singleElement()
         .asString()
         .startsWith("r.txt:1: wheel of foo==1.0: not found in verified");
@@ -145,68 +151,69 @@ class VerifiedFileCheckTest {
 
   /// Nobody ever writes to the pipe, and the device never ends.
   @Test
-  void whatIsNoRegularFileIsRefusedAtOnce() throws Exception {
-    assertThat(new ProcessBuilder("mkfifo", target().toString()).start().waitFor()).isZero();
-    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman;");
-    Files.delete(target());
-    Files.createSymbolicLink(target(), Path.of("/dev/zero"));
-    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman;");
+  void rejectsNamedPipeAndDeviceFileWithoutBlocking() throws Exception {
+    assertThat(new ProcessBuilder("mkfifo", outputPath().toString()).start().waitFor()).isZero();
+    assertThatThrownBy(this::createCheck).hasMessageContaining("was not written by asaman;");
+    Files.delete(outputPath());
+    Files.createSymbolicLink(outputPath(), Path.of("/dev/zero"));
+    assertThatThrownBy(this::createCheck).hasMessageContaining("was not written by asaman;");
   }
 
-  private Path target() {
-    return folder.resolve("verified");
+  private Path outputPath() {
+    return tempDir.resolve("verified");
   }
 
-  private void requirements(String content) throws IOException {
-    Files.writeString(folder.resolve("r.txt"), content);
+  private void writeRequirements(String content) throws IOException {
+    Files.writeString(tempDir.resolve("r.txt"), content);
   }
 
   /// Generates the file of these requirements.
-  private void written(String content) throws IOException {
-    requirements(content);
-    OutputFormat.write(target(), format.text(generated(folderOfWheels()), target()));
+  private void writeRequirementsAndGenerate(String content) throws IOException {
+    writeRequirements(content);
+    OutputFormat.write(
+        outputPath(), format.text(generateVerifiedFile(scanWheelDirectory()), outputPath()));
   }
 
-  private AvailableWheelInventory folderOfWheels() {
+  private AvailableWheelInventory scanWheelDirectory() {
     return AvailableWheelInventory.scan(
-        folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false);
+        tempDir.resolve("wheels"), tempDir.resolve("r.txt"), _ -> false);
   }
 
-  private VerifiedFile generated(AvailableWheelInventory known) {
-    RequirementsFile file = Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
-    return new VerifiedFileGenerator(known, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
-        .generate(file, target());
+  private VerifiedFile generateVerifiedFile(AvailableWheelInventory inventory) {
+    RequirementsFile file = Requirements.read(tempDir.resolve("r.txt"), Map.of(), tempDir);
+    return new VerifiedFileGenerator(inventory, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
+        .generate(file, outputPath());
   }
 
-  private VerifiedFileCheck there() {
-    return new VerifiedFileCheck(target(), format, "asaman-generate r.txt");
+  private VerifiedFileCheck createCheck() {
+    return new VerifiedFileCheck(outputPath(), format, "asaman-generate r.txt");
   }
 
   private void check() {
-    check(folderOfWheels());
+    check(scanWheelDirectory());
   }
 
   private void checkWithoutWheels() {
-    check(there().listedWheels(_ -> true));
+    check(createCheck().listedWheels(_ -> true));
   }
 
-  private List<String> problem() {
-    return lines(catchThrowableOfType(AsamanException.class, this::check));
+  private List<String> captureErrorLines() {
+    return formatErrorLines(catchThrowableOfType(AsamanException.class, this::check));
   }
 
-  private List<String> problemWithoutWheels() {
-    return lines(catchThrowableOfType(AsamanException.class, this::checkWithoutWheels));
+  private List<String> captureErrorLinesWithoutWheels() {
+    return formatErrorLines(catchThrowableOfType(AsamanException.class, this::checkWithoutWheels));
   }
 
-  private List<String> lines(AsamanException thrown) {
-    return ProblemFormatter.lines(thrown.problem()).stream()
-        .map(line -> line.replace(folder + "/", ""))
+  private List<String> formatErrorLines(AsamanException exception) {
+    return ProblemFormatter.lines(exception.problem()).stream()
+        .map(line -> line.replace(tempDir + "/", ""))
         .toList();
   }
 
   private void check(AvailableWheelInventory wheels) {
-    VerifiedFileCheck check = there();
-    String text = format.text(generated(wheels), target());
+    VerifiedFileCheck check = createCheck();
+    String text = format.text(generateVerifiedFile(wheels), outputPath());
     String _ = check.check(text, () -> text);
   }
 }

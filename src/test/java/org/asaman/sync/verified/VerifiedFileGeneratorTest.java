@@ -26,46 +26,46 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class VerifiedFileGeneratorTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private TestWheels wheels;
   private final List<ProgressEvent> events = new ArrayList<>();
 
   @BeforeEach
-  void makeWheelFolder() {
-    wheels = new TestWheels(folder.resolve("wheels"));
+  void setUpWheelDirectory() {
+    wheels = new TestWheels(tempDir.resolve("wheels"));
   }
 
   @Test
-  void comparesNamesByPep503() throws IOException {
+  void matchesWheelsByNormalizedProjectName() throws IOException {
     for (String name : new String[] {"foo", "gamma.core", "A_.b", "Ruamel_Yaml"}) {
       wheels.add(name.replace("_.", "_"), "1.0");
     }
     Files.move(
-        folder.resolve("wheels/A_b-1.0-py3-none-any.whl"),
-        folder.resolve("wheels/a_b-1.0-py3-none-any.whl"));
+        tempDir.resolve("wheels/A_b-1.0-py3-none-any.whl"),
+        tempDir.resolve("wheels/a_b-1.0-py3-none-any.whl"));
     wheels.add("a_b-1.0-py3-none-any.whl", "A_.b", "1.0");
-    requirements("FOO==1.0\ngamma-core==1.0\nA_.b==1.0\nruamel.yaml==1.0\n");
-    assertThat(pins())
+    writeRequirements("FOO==1.0\ngamma-core==1.0\nA_.b==1.0\nruamel.yaml==1.0\n");
+    assertThat(generatePinnedRequirements())
         .containsExactly("a-b==1.0", "foo==1.0", "gamma-core==1.0", "ruamel-yaml==1.0");
   }
 
   @Test
-  void takesOnlyTheHashOfExactlyThatVersion() throws IOException {
-    Path exact = wheels.add("foo", "1.0");
-    for (String other :
+  void listsOnlyHashOfWheelWithExactPinnedVersion() throws IOException {
+    Path exactVersionWheel = wheels.add("foo", "1.0");
+    for (String otherVersion :
         new String[] {"1.0.1", "1.0.post1", "1.0rc1", "1.0+local", "1.01", "10", "1.0.dev0"}) {
-      wheels.add("foo", other);
+      wheels.add("foo", otherVersion);
     }
-    requirements("foo==1.0\n");
-    assertThat(generate().toText()).contains(hash(exact)).containsOnlyOnce("--hash");
+    writeRequirements("foo==1.0\n");
+    assertThat(generate().toText()).contains(hash(exactVersionWheel)).containsOnlyOnce("--hash");
   }
 
   @Test
-  void neverTakesAVersionThatBeginsLikeTheOneAskedFor() throws IOException {
+  void doesNotMatchWheelVersionByPrefix() throws IOException {
     wheels.add("foo", "1.0.1");
     wheels.add("bar", "1.10");
-    requirements("foo==1.0\nbar==1.1\n");
-    assertThat(problems())
+    writeRequirements("foo==1.0\nbar==1.1\n");
+    assertThat(captureErrorLines())
         .containsExactly(
             "r.txt:1: wheel of foo==1.0: not found in wheels; build it with asaman, or name the"
                 + " folder with -w",
@@ -74,44 +74,44 @@ class VerifiedFileGeneratorTest {
   }
 
   @Test
-  void readsVersionsInAnySpelling() throws IOException {
+  void normalizesVersionsInRequirements() throws IOException {
     wheels.add("a", "1");
     wheels.add("b", "2.0rc1");
     wheels.add("c", "1.0.post1");
     wheels.add("d", "1.0+deb.1");
     wheels.add("e", "2.0.dev5");
-    requirements("a == v1.0.0\nb (==2.0-RC.1)\nc==01.0-1\nd===1.0+DEB_1\ne==2.0dev5\n");
-    assertThat(pins())
+    writeRequirements("a == v1.0.0\nb (==2.0-RC.1)\nc==01.0-1\nd===1.0+DEB_1\ne==2.0dev5\n");
+    assertThat(generatePinnedRequirements())
         .containsExactly("a==1.0.0", "b==2.0rc1", "c==1.0.post1", "d==1.0+deb.1", "e==2.0.dev5");
   }
 
   @Test
-  void aWheelThatAStrangerPutIntoASharedFolderIsRefused() throws IOException {
-    Path theirs = wheels.add("foo", "1.0");
-    Path own = wheels.add("bar", "1.0");
-    requirements("foo==1.0\nbar==1.0\n");
-    OtherUser.owns(theirs);
-    assertThat(generate().toText()).contains(hash(theirs), hash(own));
-    Files.setAttribute(folder.resolve("wheels"), "unix:mode", 01777);
-    assertThat(problems())
+  void rejectsWheelOwnedByAnotherUserInSharedDirectory() throws IOException {
+    Path otherUsersWheel = wheels.add("foo", "1.0");
+    Path currentUsersWheel = wheels.add("bar", "1.0");
+    writeRequirements("foo==1.0\nbar==1.0\n");
+    OtherUser.owns(otherUsersWheel);
+    assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
+    Files.setAttribute(tempDir.resolve("wheels"), "unix:mode", 01777);
+    assertThat(captureErrorLines())
         .singleElement()
         .asString()
         .startsWith("wheels/foo-1.0-py3-none-any.whl: belongs to ");
-    OtherUser.owns(folder.resolve("wheels"));
-    assertThat(problems()).hasSize(1);
-    OtherUser.owns(folder.resolve("r.txt"));
-    assertThat(generate().toText()).contains(hash(theirs), hash(own));
+    OtherUser.owns(tempDir.resolve("wheels"));
+    assertThat(captureErrorLines()).hasSize(1);
+    OtherUser.owns(tempDir.resolve("r.txt"));
+    assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
   }
 
   /// As where somebody makes `wheels` in `/tmp` before the user does.
   @Test
-  void aWheelInAFolderOfAStrangersIsRefused() throws IOException {
-    Path theirs = wheels.add("foo", "1.0");
-    requirements("foo==1.0\n");
-    OtherUser.owns(theirs);
-    OtherUser.owns(folder.resolve("wheels"));
-    Files.setAttribute(folder, "unix:mode", 01777);
-    assertThat(problems())
+  void rejectsWheelInDirectoryOwnedByAnotherUser() throws IOException {
+    Path otherUsersWheel = wheels.add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
+    OtherUser.owns(otherUsersWheel);
+    OtherUser.owns(tempDir.resolve("wheels"));
+    Files.setAttribute(tempDir, "unix:mode", 01777);
+    assertThat(captureErrorLines())
         .singleElement()
         .asString()
         .startsWith("wheels/foo-1.0-py3-none-any.whl: ")
@@ -119,9 +119,9 @@ class VerifiedFileGeneratorTest {
   }
 
   @Test
-  void keepsExtrasAndMarkers() throws IOException {
+  void preservesExtrasAndMarkersOfRequirement() throws IOException {
     Path wheel = wheels.add("foo", "1.0");
-    requirements("foo[b,A] == 1.0 ; os_name == 'nt' and (extra == 'x' or os_name == 'q')\n");
+    writeRequirements("foo[b,A] == 1.0 ; os_name == 'nt' and (extra == 'x' or os_name == 'q')\n");
     assertThat(generate().toText())
         .endsWith(
             "foo[A,b]==1.0 ; os_name == \"nt\" and (extra == \"x\" or os_name == \"q\") \\\n"
@@ -131,116 +131,126 @@ class VerifiedFileGeneratorTest {
   }
 
   @Test
-  void listsEveryWheelOfTheVersionSorted() throws IOException {
+  void listsSortedHashesOfAllWheelsOfPinnedVersion() throws IOException {
     List<String> hashes =
         List.of(
             hash(wheels.add("foo-1.0-cp311-cp311-linux_x86_64.whl", "foo", "1.0")),
             hash(wheels.add("foo-1.0.0-2-cp312-cp312-linux_x86_64.whl", "foo", "1.0.0")),
             hash(wheels.add("Foo-1.0-py3-none-any.whl", "Foo", "1.0")));
-    requirements("foo==1.0\n");
+    writeRequirements("foo==1.0\n");
     assertThat(generate().toText())
         .endsWith(
             "foo==1.0"
                 + String.join(
-                    "", hashes.stream().sorted().map(h -> " \\\n    --hash=" + h).toList())
+                    "",
+                    hashes.stream()
+                        .sorted()
+                        .map(wheelHash -> " \\\n    --hash=" + wheelHash)
+                        .toList())
                 + "\n");
   }
 
   @Test
-  void skipsByExactName() throws IOException {
+  void skipsExcludedProjectsByFullNameRatherThanPrefix() throws IOException {
     wheels.add("foo_bar", "1.0");
-    requirements("foo==1.0\nfoo-bar==1.0\nBaz_Qux==1\n");
-    assertThat(pins("foo", "baz-qux")).containsExactly("foo-bar==1.0");
+    writeRequirements("foo==1.0\nfoo-bar==1.0\nBaz_Qux==1\n");
+    assertThat(generatePinnedRequirements("foo", "baz-qux")).containsExactly("foo-bar==1.0");
   }
 
   @Test
-  void leavesOutALineWithoutWheelOnlyIfItsMarkerIsFalseHere() throws IOException {
+  void omitsRequirementWithoutWheelOnlyIfMarkerIsFalse() throws IOException {
     wheels.add("bar", "1.0");
-    requirements("foo==1.0 ; os_name == 'nt'\nbar==1.0 ; os_name == 'nt'\n");
-    assertThat(pins()).containsExactly("bar==1.0; os_name == \"nt\"");
+    writeRequirements("foo==1.0 ; os_name == 'nt'\nbar==1.0 ; os_name == 'nt'\n");
+    assertThat(generatePinnedRequirements()).containsExactly("bar==1.0; os_name == \"nt\"");
     assertThat(events)
         .containsExactly(
             new ProgressEvent.Note(
-                folder
+                tempDir
                     + "/r.txt:1: 'foo==1.0' is left out: there is no wheel, and its marker is false"
                     + " here"));
-    requirements("foo==1.0 ; os_name == 'posix'\n");
-    assertThat(problems()).hasSize(1);
+    writeRequirements("foo==1.0 ; os_name == 'posix'\n");
+    assertThat(captureErrorLines()).hasSize(1);
   }
 
   @Test
-  void refusesWhatIsNoZipAndWhatIsAnotherProjectsWheel() throws IOException {
-    Files.createDirectories(folder.resolve("wheels"));
-    Files.writeString(folder.resolve("wheels/foo-1.0-py3-none-any.whl"), "no zip");
+  void rejectsCorruptWheelAndWheelWithMismatchedMetadata() throws IOException {
+    Files.createDirectories(tempDir.resolve("wheels"));
+    Files.writeString(tempDir.resolve("wheels/foo-1.0-py3-none-any.whl"), "no zip");
     wheels.add("bar-1.0-py3-none-any.whl", "evil", "1.0");
     wheels.add("baz-1.0-py3-none-any.whl", "baz", "1.1");
-    requirements("foo==1.0\nbar==1.0\nbaz==1.0\nfoo==1.0\n");
-    assertThat(problems())
+    writeRequirements("foo==1.0\nbar==1.0\nbaz==1.0\nfoo==1.0\n");
+    assertThat(captureErrorLines())
         .hasSize(3)
         .satisfiesExactly(
-            p -> assertThat(p).startsWith("wheels/foo-1.0-py3-none-any.whl: "),
-            p -> assertThat(p).startsWith("wheels/bar-1.0-py3-none-any.whl: ").contains("evil"),
-            p -> assertThat(p).startsWith("wheels/baz-1.0-py3-none-any.whl: ").contains("1.1"));
+            message -> assertThat(message).startsWith("wheels/foo-1.0-py3-none-any.whl: "),
+            message ->
+                assertThat(message)
+                    .startsWith("wheels/bar-1.0-py3-none-any.whl: ")
+                    .contains("evil"),
+            message ->
+                assertThat(message)
+                    .startsWith("wheels/baz-1.0-py3-none-any.whl: ")
+                    .contains("1.1"));
   }
 
   @Test
-  void namesEveryMissingWheelAlsoWithoutAFolder() throws IOException {
-    requirements("foo==1.0\nbar>=2\nbaz @ https://h.example/baz-3.0.tar.gz\n");
-    assertThat(problems())
-        .extracting(p -> p.replaceFirst(": not found.*", ""))
+  void reportsEveryMissingWheelWhenWheelDirectoryIsAbsent() throws IOException {
+    writeRequirements("foo==1.0\nbar>=2\nbaz @ https://h.example/baz-3.0.tar.gz\n");
+    assertThat(captureErrorLines())
+        .extracting(message -> message.replaceFirst(": not found.*", ""))
         .containsExactly(
             "r.txt:1: wheel of foo==1.0", "r.txt:2: wheel of bar>=2", "r.txt:3: wheel of baz==3.0");
   }
 
   @Test
-  void inlinesNestedFilesAndConstraints() throws IOException {
+  void inlinesIncludedRequirementsAndAppliesConstraints() throws IOException {
     wheels.add("foo", "1.0");
     wheels.add("foo", "2.0");
     wheels.add("bar", "1.0");
-    Files.writeString(folder.resolve("n.txt"), "bar==1.0\n");
-    Files.writeString(folder.resolve("c.txt"), "foo<2\nunused==1\n");
-    requirements("-r n.txt\n-c c.txt\nfoo\nbar==1.0\n");
-    assertThat(pins()).containsExactly("bar==1.0", "foo==1.0");
+    Files.writeString(tempDir.resolve("n.txt"), "bar==1.0\n");
+    Files.writeString(tempDir.resolve("c.txt"), "foo<2\nunused==1\n");
+    writeRequirements("-r n.txt\n-c c.txt\nfoo\nbar==1.0\n");
+    assertThat(generatePinnedRequirements()).containsExactly("bar==1.0", "foo==1.0");
   }
 
   @Test
-  void pinsWhatIsNotPinnedToWhatPipWouldPick() throws IOException {
+  void pinsVersionRangeToNewestAllowedWheel() throws IOException {
     wheels.add("foo", "1.0");
     wheels.add("foo", "1.5");
     wheels.add("foo", "2.0rc1");
-    requirements("foo>=1\n");
-    assertThat(pins()).containsExactly("foo==1.5");
-    requirements("--pre\nfoo>=1\n");
-    assertThat(pins()).containsExactly("foo==2.0rc1");
+    writeRequirements("foo>=1\n");
+    assertThat(generatePinnedRequirements()).containsExactly("foo==1.5");
+    writeRequirements("--pre\nfoo>=1\n");
+    assertThat(generatePinnedRequirements()).containsExactly("foo==2.0rc1");
   }
 
   @Test
-  void urlsAndArchivesAreFoundByTheirName() throws IOException {
+  void matchesUrlAndArchiveRequirementsToWheelsByName() throws IOException {
     wheels.add("foo_bar", "1.0");
     wheels.add("baz", "2.0");
     wheels.add("qux", "3.0");
-    Files.writeString(folder.resolve("baz-2.0.tar.gz"), "");
-    requirements(
+    Files.writeString(tempDir.resolve("baz-2.0.tar.gz"), "");
+    writeRequirements(
         """
         https://h.example/foo-bar-1.0.tar.gz#egg=foo-bar
         ./baz-2.0.tar.gz[x] ; os_name == 'posix'
         qux @ https://h.example/archive/main.zip
         """);
-    assertThat(pins())
+    assertThat(generatePinnedRequirements())
         .containsExactly("baz[x]==2.0; os_name == \"posix\"", "foo-bar==1.0", "qux==3.0");
     wheels.add("qux", "4.0");
-    requirements("https://h.example/main.zip\nqux @ https://h.example/archive/main.zip\n");
-    assertThat(problems())
+    writeRequirements("https://h.example/main.zip\nqux @ https://h.example/archive/main.zip\n");
+    assertThat(captureErrorLines())
         .containsExactly(
             "r.txt:1: 'main.zip' does not say which project it is: write NAME @ URL",
             "r.txt:2: 'main.zip' does not say which version it is, and wheels holds [3.0, 4.0]");
   }
 
   @Test
-  void keepsOptionsAsWrittenAndDropsWhatForbidsWheels() throws IOException {
-    Files.createDirectories(folder.resolve("sub/links"));
-    Files.writeString(folder.resolve("sub/n.txt"), "--find-links links\n--pre\n");
-    requirements(
+  void preservesPipOptionsExceptNoBinary() throws IOException {
+    Files.createDirectories(tempDir.resolve("sub/links"));
+    Files.writeString(tempDir.resolve("sub/n.txt"), "--find-links links\n--pre\n");
+    writeRequirements(
         """
         --index-url https://${USER}:${PASS}@h.example/simple  # comment
         --no-binary :all:
@@ -253,99 +263,100 @@ class VerifiedFileGeneratorTest {
             "--find-links https://h.example/links",
             "--find-links 'sub/links'",
             "--pre");
-    requirements("--pre --no-binary foo\n");
-    assertThat(problems())
+    writeRequirements("--pre --no-binary foo\n");
+    assertThat(captureErrorLines())
         .containsExactly(
             "r.txt:1: '--no-binary' cannot be kept as it is and must stand on a line of its own;"
                 + " split the line");
   }
 
   @Test
-  void isTheSameWhateverTheOrderOfTheLines() throws IOException {
+  void generatesSameOutputRegardlessOfRequirementOrder() throws IOException {
     wheels.add("foo", "1.0");
     wheels.add("bar", "1.0");
-    requirements("foo==1.0\nbar==1.0 ; os_name == 'posix'\nbar==1.0\nfoo[x]==1.0\n");
-    String first = generate().toText();
-    requirements("# other\nfoo[x]==1.0\nbar==1.0\n\nFoo == 1.0\nBAR==1.0;os_name=='posix'\n");
-    assertThat(generate().toText()).isEqualTo(first);
+    writeRequirements("foo==1.0\nbar==1.0 ; os_name == 'posix'\nbar==1.0\nfoo[x]==1.0\n");
+    String firstOutput = generate().toText();
+    writeRequirements("# other\nfoo[x]==1.0\nbar==1.0\n\nFoo == 1.0\nBAR==1.0;os_name=='posix'\n");
+    assertThat(generate().toText()).isEqualTo(firstOutput);
   }
 
   @ParameterizedTest
   @EnumSource
-  void writesTheSameFilesWithThePathsOfEverySystem(PathStyle style) throws IOException {
-    Path other = style.newFolder();
-    Path wheel = new TestWheels(other.resolve("wheels")).add("foo", "1.0");
-    Files.createDirectories(other.resolve("in/links"));
-    Path input = Files.writeString(other.resolve("in/r.txt"), "--find-links links\nfoo==1.0\n");
-    Path verified = other.resolve("verified-r.txt");
-    Files.writeString(verified, "what was there");
+  void writesForwardSlashPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
+    Path directory = style.newFolder();
+    Path wheel = new TestWheels(directory.resolve("wheels")).add("foo", "1.0");
+    Files.createDirectories(directory.resolve("in/links"));
+    Path input = Files.writeString(directory.resolve("in/r.txt"), "--find-links links\nfoo==1.0\n");
+    Path outputPath = directory.resolve("verified-r.txt");
+    Files.writeString(outputPath, "what was there");
     VerifiedFile file =
         new VerifiedFileGenerator(
-                AvailableWheelInventory.scan(other.resolve("wheels"), input, _ -> false),
+                AvailableWheelInventory.scan(directory.resolve("wheels"), input, _ -> false),
                 Set.of(),
                 Map::of,
                 events::add)
-            .generate(Requirements.read(input, Map.of(), other), verified);
-    OutputFormat.write(verified, OutputFormat.REQUIREMENTS.text(file, verified));
-    Path pylock = other.resolve("pylock.toml");
+            .generate(Requirements.read(input, Map.of(), directory), outputPath);
+    OutputFormat.write(outputPath, OutputFormat.REQUIREMENTS.text(file, outputPath));
+    Path pylock = directory.resolve("pylock.toml");
     OutputFormat.write(pylock, OutputFormat.PYLOCK.text(file, pylock));
-    assertThat(verified)
+    assertThat(outputPath)
         .content()
         .contains("--find-links 'in/links'\n", "foo==1.0 \\\n    --hash=" + hash(wheel));
-    assertThat(other.resolve("pylock.toml"))
+    assertThat(directory.resolve("pylock.toml"))
         .content()
         .contains("path = \"wheels/foo-1.0-py3-none-any.whl\"");
   }
 
   @Test
-  void saysWhichFilesAreNotNamedLikeWheels() throws IOException {
+  void reportsIgnoredWheelWithInvalidFileName() throws IOException {
     wheels.add("foo", "1.0");
-    Files.writeString(folder.resolve("wheels/nonsense.whl"), "");
-    requirements("foo==1.0\n");
+    Files.writeString(tempDir.resolve("wheels/nonsense.whl"), "");
+    writeRequirements("foo==1.0\n");
     generate();
     assertThat(events).singleElement().asString().contains("nonsense.whl").contains("is ignored");
   }
 
-  private void requirements(String content) throws IOException {
-    Files.writeString(folder.resolve("r.txt"), content);
+  private void writeRequirements(String content) throws IOException {
+    Files.writeString(tempDir.resolve("r.txt"), content);
   }
 
-  private VerifiedFile generate(String... skipped) {
-    Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
+  private VerifiedFile generate(String... skippedProjects) {
+    Set<ProjectName> names =
+        Set.copyOf(List.of(skippedProjects).stream().map(ProjectName::of).toList());
     return new VerifiedFileGenerator(
             AvailableWheelInventory.scan(
-                folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
+                tempDir.resolve("wheels"), tempDir.resolve("r.txt"), _ -> false),
             names,
             () -> Map.of("os_name", "posix"),
             events::add)
         .generate(
             Requirements.read(
-                folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder),
-            folder.resolve("verified-r.txt"));
+                tempDir.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), tempDir),
+            tempDir.resolve("verified-r.txt"));
   }
 
-  private List<String> pins(String... skipped) {
-    return generate(skipped).lines().stream().map(l -> pin(l)).toList();
+  private List<String> generatePinnedRequirements(String... skippedProjects) {
+    return generate(skippedProjects).lines().stream().map(line -> formatRequirement(line)).toList();
   }
 
-  private static String pin(VerifiedFile.Line line) {
-    String condition = line.marker().map(marker -> "; " + marker).orElse("");
+  private static String formatRequirement(VerifiedFile.Line line) {
+    String markerSuffix = line.marker().map(marker -> "; " + marker).orElse("");
     String extras = line.extras().isEmpty() ? "" : line.extras().toString();
-    return line.release().name() + extras + "==" + line.release().version() + condition;
+    return line.release().name() + extras + "==" + line.release().version() + markerSuffix;
   }
 
-  private List<String> problems() {
-    AsamanException thrown = catchThrowableOfType(AsamanException.class, this::generate);
-    return ProblemFormatter.lines(thrown.problem()).stream()
-        .map(line -> line.replace(folder + "/", ""))
+  private List<String> captureErrorLines() {
+    AsamanException exception = catchThrowableOfType(AsamanException.class, this::generate);
+    return ProblemFormatter.lines(exception.problem()).stream()
+        .map(line -> line.replace(tempDir + "/", ""))
         .toList();
   }
 
   @Test
-  void takesALocalVersionOfThePinnedOne() throws IOException {
+  void matchesPinnedVersionToWheelWithLocalVersionSuffix() throws IOException {
     wheels.add("foo", "1.0+local");
     wheels.add("foo", "1.0.1");
-    requirements("foo==1.0\n");
-    assertThat(pins()).containsExactly("foo==1.0+local");
+    writeRequirements("foo==1.0\n");
+    assertThat(generatePinnedRequirements()).containsExactly("foo==1.0+local");
   }
 }

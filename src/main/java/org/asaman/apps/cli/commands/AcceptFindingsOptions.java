@@ -43,71 +43,84 @@ final class AcceptFindingsOptions {
   void checkUsage(List<String> targets) {
     throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", Hint.of("add it"));
     throwUsageIf(
-        reason.filter(text -> !VerificationConfig.isValidReason(text)).isPresent(),
+        reason.filter(reasonText -> !VerificationConfig.isValidReason(reasonText)).isPresent(),
         "--reason is empty",
         Hint.of("say why you accept the findings"));
     throwUsageIf(
-        enabled && reason.isEmpty() && (targets.contains("-") || !Console.hasKeyboard()),
+        enabled && reason.isEmpty() && (targets.contains("-") || !Console.isStdinTerminal()),
         "--accept asks about each package, and there is no terminal",
         Hint.of("pass --reason TEXT to accept everything"));
   }
 
   /// Adds and drops the decisions of each project.
-  void run(MultiProjectVerificationPolicy projects, VerificationRunResult run, Console console) {
-    AcceptFindingsPrompt dialog =
+  void run(
+      MultiProjectVerificationPolicy projectPolicies, VerificationRunResult run, Console console) {
+    AcceptFindingsPrompt prompt =
         new AcceptFindingsPrompt(
             console, new BufferedReader(new InputStreamReader(System.in, UTF_8)));
-    for (MultiProjectVerificationPolicy.Own project : projects.all()) {
-      if (!dialog.hasEnded()) {
-        if (projects.all().size() > 1) {
+    for (MultiProjectVerificationPolicy.ProjectAcceptedFindings project :
+        projectPolicies.projects()) {
+      if (!prompt.hasQuit()) {
+        if (projectPolicies.projects().size() > 1) {
           console.status("for " + project.file() + ":");
         }
-        decide(project, projects.partOf(project, run), dialog, console);
+        updateProjectFindings(
+            project, projectPolicies.createUpdatePlanner(project, run), prompt, console);
       }
     }
   }
 
-  private void decide(
-      MultiProjectVerificationPolicy.Own project,
-      AcceptedFindingsUpdatePlanner acceptance,
-      AcceptFindingsPrompt dialog,
+  private void updateProjectFindings(
+      MultiProjectVerificationPolicy.ProjectAcceptedFindings project,
+      AcceptedFindingsUpdatePlanner updatePlanner,
+      AcceptFindingsPrompt prompt,
       Console console) {
-    List<AcceptFindingsPrompt.Question> questions =
-        VerificationReport.of(acceptance.withoutCache()).byPackage().stream()
-            .map(AcceptFindingsPrompt.Question::about)
+    List<AcceptFindingsPrompt.PackageFindings> questions =
+        VerificationReport.of(updatePlanner.evaluateAsIfUncached())
+            .splitFailuresByPackage()
+            .stream()
+            .map(AcceptFindingsPrompt.PackageFindings::fromReport)
             .flatMap(Optional::stream)
             .toList();
     // An answer is kept even if the user stops at the next question.
-    List<AcceptedFinding> added =
+    List<AcceptedFinding> addedFindings =
         reason
-            .map(text -> questions.stream().flatMap(one -> one.accept(text).stream()).toList())
+            .map(reasonText ->
+                questions.stream()
+                    .flatMap(question -> question.acceptAll(reasonText).stream())
+                    .toList())
             .orElseGet(() ->
-                dialog.ask(
+                prompt.promptForPackages(
                     questions,
                     answer -> AcceptedFindingsStore.write(project.file(), answer, Set.of())));
     // An open finding is shown against the decision that it would replace.
-    Set<ProjectName> undecided =
+    Set<ProjectName> undecidedPackages =
         questions.stream()
-            .map(AcceptFindingsPrompt.Question::name)
+            .map(AcceptFindingsPrompt.PackageFindings::name)
             .collect(Collectors.toCollection(HashSet::new));
-    added.forEach(one -> undecided.remove(one.name()));
-    Set<AcceptedFinding> dropped =
-        dialog.hasEnded()
+    addedFindings.forEach(finding -> undecidedPackages.remove(finding.name()));
+    Set<AcceptedFinding> droppedFindings =
+        prompt.hasQuit()
             ? Set.of()
-            : acceptance.obsolete(project.elsewhere().or(undecided::contains));
-    dropped.stream()
-        .map(
-            one -> "dropped, as it no longer applies: " + one.name() + ": " + one.describeSubject())
+            : updatePlanner.findObsoleteAcceptedFindings(
+                project.mayBeRequiredElsewhere().or(undecidedPackages::contains));
+    droppedFindings.stream()
+        .map(finding ->
+            "dropped, as it no longer applies: "
+                + finding.name()
+                + ": "
+                + finding.describeSubject())
         .sorted()
         .forEach(console::status);
-    AcceptedFindingsStore.write(project.file(), reason.isEmpty() ? List.of() : added, dropped);
+    AcceptedFindingsStore.write(
+        project.file(), reason.isEmpty() ? List.of() : addedFindings, droppedFindings);
     console.status(
-        added.isEmpty() && dropped.isEmpty()
+        addedFindings.isEmpty() && droppedFindings.isEmpty()
             ? "no decision was added or dropped"
             : "wrote %s: added %s, dropped %s; commit it"
                 .formatted(
                     project.file(),
-                    ProblemFormatter.pluralize(added.size(), "decision"),
-                    dropped.size()));
+                    ProblemFormatter.pluralize(addedFindings.size(), "decision"),
+                    droppedFindings.size()));
   }
 }

@@ -22,71 +22,79 @@ import org.asaman.proof.policy.VerificationPolicy;
 
 /// Finds and writes the files of accepted findings that belong to the targets of a run.
 public final class AcceptedFindingsStore {
-  private record Project(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
+  private record ProjectFindings(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
 
-  private final List<Project> projects;
+  private final List<ProjectFindings> projects;
   private final VerificationPolicy policy;
 
-  private AcceptedFindingsStore(List<Project> projects, VerificationPolicy policy) {
+  private AcceptedFindingsStore(List<ProjectFindings> projects, VerificationPolicy policy) {
     this.projects = List.copyOf(projects);
     this.policy = policy;
   }
 
   /// Reads them as they are now. Inputs whose files lead to the same place are one project.
   ///
-  /// @param settings a path beside those that count if no file is named
+  /// @param fallbackInput a path beside those that count if no file is named
   static AcceptedFindingsStore read(
-      VerifyTargets targets, Path settings, VerificationPolicy policy) {
-    Map<Path, List<Path>> inputs = new LinkedHashMap<>();
-    for (Path input : targets.files().isEmpty() ? List.of(settings) : targets.files()) {
-      inputs.computeIfAbsent(PathCanonicalizer.of(of(input)), _ -> new ArrayList<>()).add(input);
+      VerifyTargets targets, Path fallbackInput, VerificationPolicy policy) {
+    Map<Path, List<Path>> inputsByFindingsFile = new LinkedHashMap<>();
+    for (Path input :
+        targets.dependencyFiles().isEmpty() ? List.of(fallbackInput) : targets.dependencyFiles()) {
+      inputsByFindingsFile
+          .computeIfAbsent(PathCanonicalizer.of(findingsFileFor(input)), _ -> new ArrayList<>())
+          .add(input);
     }
-    List<Project> projects = new ArrayList<>();
-    for (List<Path> group : inputs.values()) {
-      Path file = of(group.getFirst());
-      projects.add(new Project(group, file, AcceptedFindingsFile.read(file).findings()));
+    List<ProjectFindings> projects = new ArrayList<>();
+    for (List<Path> projectInputs : inputsByFindingsFile.values()) {
+      Path file = findingsFileFor(projectInputs.getFirst());
+      projects.add(
+          new ProjectFindings(projectInputs, file, AcceptedFindingsFile.read(file).findings()));
     }
     return new AcceptedFindingsStore(projects, policy);
   }
 
   /// Pairs the findings of each project with the packages that it lists in these targets. To decide
   /// on results, pass resolved targets.
-  MultiProjectVerificationPolicy projects(VerifyTargets targets) {
+  MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
     return new MultiProjectVerificationPolicy(
         policy,
         projects.stream()
             .map(project ->
-                new MultiProjectVerificationPolicy.Own(
+                new MultiProjectVerificationPolicy.ProjectAcceptedFindings(
                     project.file(),
                     project.findings(),
                     wheel ->
                         projects.size() == 1
                             || project.inputs().stream()
-                                .anyMatch(input -> targets.lists(input, wheel)),
+                                .anyMatch(input -> targets.listsRelease(input, wheel)),
                     name ->
                         project.inputs().stream()
                             .anyMatch(input ->
-                                Files.isSymbolicLink(of(input))
+                                Files.isSymbolicLink(findingsFileFor(input))
                                     || targets
-                                        .mayBeElsewhere(
+                                        .mayBeListedInUnreadFiles(
                                             ProjectDependencyFiles.settingsLookupPath(input))
                                         .test(name))))
             .toList());
   }
 
-  private static Path of(Path input) {
+  private static Path findingsFileFor(Path input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
-  public static void write(Path file, List<AcceptedFinding> added, Set<AcceptedFinding> dropped) {
-    if (added.isEmpty() && dropped.isEmpty()) {
+  public static void write(
+      Path file, List<AcceptedFinding> addedFindings, Set<AcceptedFinding> droppedFindings) {
+    if (addedFindings.isEmpty() && droppedFindings.isEmpty()) {
       return;
     }
-    byte[] text = AcceptedFindingsFile.read(file).renderWithChanges(added, dropped).getBytes(UTF_8);
+    byte[] content =
+        AcceptedFindingsFile.read(file)
+            .renderWithChanges(addedFindings, droppedFindings)
+            .getBytes(UTF_8);
     ExceptionTranslator.write(
         file,
         Hint.of("check its folder's permissions"),
-        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
+        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(content)));
   }
 }

@@ -45,21 +45,24 @@ public final class AffectedCommand extends ProgramCommand {
       index = "1..*",
       paramLabel = "FOLDER",
       description = "Folders of wheels or of signed results (default: wheels and evidence).")
-  private List<Path> folders = List.of();
+  private List<Path> directories = List.of();
 
   @Override
   public Integer call() throws InterruptedException {
-    Requirement wanted =
+    Requirement suspectRequirement =
         ExceptionTranslator.parseArgument(
             () -> Requirement.parse(requirement), "", Hint.of("write it like setuptools==80.9.0"));
-    List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
+    List<Path> searchDirectories =
+        directories.isEmpty() ? BuildInventory.defaultFolders() : directories;
     throwUsageIf(
-        places.isEmpty(),
+        searchDirectories.isEmpty(),
         "there is neither a folder wheels nor evidence here",
         Hint.of("name a folder"));
     BuildInventory inventory =
         BuildInventory.read(
-            places, console.environment(), event -> ProgressDisplay.print(event, console));
+            searchDirectories,
+            console.environment(),
+            event -> ProgressDisplay.print(event, console));
     List<WheelBuildToolInventory> builds = inventory.all();
     throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
@@ -67,36 +70,42 @@ public final class AffectedCommand extends ProgramCommand {
         Hint.of("name the folder of your wheels or of signed results"));
     SortedSet<String> lines = new TreeSet<>();
     for (WheelBuildToolInventory build : builds) {
-      String wheel = build.wheel() + "  sha256:" + build.sha256();
+      String wheelLabel = build.wheelFileName() + "  sha256:" + build.sha256();
       String verb = build.isPublished() ? "  rebuilt with " : "  built with ";
-      build.declaring(wanted).forEach(part -> lines.add(wheel + "  declares " + part));
-      build.matching(wanted).forEach(tool -> lines.add(wheel + verb + tool));
       build
-          .matchingCandidates(wanted)
-          .forEach(library -> lines.add(wheel + "  may bundle " + library));
+          .findMatchingDeclaredComponents(suspectRequirement)
+          .forEach(component -> lines.add(wheelLabel + "  declares " + component));
+      build
+          .findMatchingPackages(suspectRequirement)
+          .forEach(tool -> lines.add(wheelLabel + verb + tool));
+      build
+          .findMatchingPossibleLibraries(suspectRequirement)
+          .forEach(library -> lines.add(wheelLabel + "  may bundle " + library));
     }
-    lines.forEach(console::line);
-    Set<String> known = inventory.knownHashes();
-    String unknown =
+    lines.forEach(console::printLine);
+    Set<String> knownHashes = inventory.knownHashes();
+    String wheelsWithUnknownTools =
         builds.stream()
-            .filter(build -> !known.contains(build.sha256()))
-            .map(WheelBuildToolInventory::wheel)
+            .filter(build -> !knownHashes.contains(build.sha256()))
+            .map(WheelBuildToolInventory::wheelFileName)
             .distinct()
             .collect(Collectors.joining(", "));
     if (lines.isEmpty() && inventory.outdated().isEmpty()) {
-      console.line(
-          (known.size() == 1 ? "the wheel was not" : "none of " + known.size() + " wheels was")
+      console.printLine(
+          (knownHashes.size() == 1
+                  ? "the wheel was not"
+                  : "none of " + knownHashes.size() + " wheels was")
               + " built with "
-              + wanted);
+              + suspectRequirement);
     }
-    if (!unknown.isEmpty()) {
-      console.line("not known what these were built with: " + unknown);
+    if (!wheelsWithUnknownTools.isEmpty()) {
+      console.printLine("not known what these were built with: " + wheelsWithUnknownTools);
     }
     if (inventory.lacksOwnWheels()) {
-      console.note(
+      console.printMessage(
           Message.of("to search your own wheels too, fetch them with asaman sync --locked"));
     }
     AsamanException.throwIfAny(inventory.outdated());
-    return lines.isEmpty() && unknown.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    return lines.isEmpty() && wheelsWithUnknownTools.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 }

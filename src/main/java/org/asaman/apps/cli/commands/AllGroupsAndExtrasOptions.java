@@ -13,7 +13,7 @@ final class AllGroupsAndExtrasOptions {
   @Option(names = "--all-extras", description = "Take all extras of the locked project.")
   boolean allExtras;
 
-  GroupAndExtraSelection selection(boolean installed, List<String> groups, List<String> extras) {
+  GroupAndExtraSelection toSelection(boolean installed, List<String> groups, List<String> extras) {
     return new GroupAndExtraSelection(
         installed, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
   }

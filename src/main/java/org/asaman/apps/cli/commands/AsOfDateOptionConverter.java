@@ -9,11 +9,11 @@ import picocli.CommandLine.TypeConversionException;
 final class AsOfDateOptionConverter implements ITypeConverter<ExcludeNewerCutoff> {
   @Override
   public ExcludeNewerCutoff convert(String text) {
-    ExcludeNewerCutoff asOf =
-        CommonCommandOptions.convert(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
-    if (asOf.instant().isAfter(Instant.now())) {
+    ExcludeNewerCutoff cutoff =
+        CommonCommandOptions.parseOptionValue(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
+    if (cutoff.instant().isAfter(Instant.now())) {
       throw new TypeConversionException("'" + text + "' lies in the future");
     }
-    return asOf;
+    return cutoff;
   }
 }

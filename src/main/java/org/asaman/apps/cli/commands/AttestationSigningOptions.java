@@ -14,13 +14,13 @@ import picocli.CommandLine.Option;
 
 /// Who signs the results of a command, and where the signed results go.
 final class AttestationSigningOptions {
-  private static final Path USUAL = Path.of("evidence");
+  private static final Path DEFAULT_DIRECTORY = Path.of("evidence");
 
   @Option(
       names = "--sign",
       paramLabel = "KEY",
       description = "Sign the results with this key. Make one with asaman key new.")
-  Optional<Path> key = Optional.empty();
+  Optional<Path> keyFile = Optional.empty();
 
   @Option(
       names = "--evidence",
@@ -28,28 +28,29 @@ final class AttestationSigningOptions {
       description =
           "Put signed results into this folder. Copied to a web server, others can use it (default:"
               + " evidence; for asaman build, beside each wheel).")
-  Optional<Path> folder = Optional.empty();
+  Optional<Path> directory = Optional.empty();
 
   /// The key is read, and its passphrase asked for, before the work begins.
-  Optional<SigningKey> key(Console console) {
+  Optional<SigningKey> readKey(Console console) {
     throwUsageIf(
-        folder.isPresent() && key.isEmpty(),
+        directory.isPresent() && keyFile.isEmpty(),
         "--evidence is for signed results",
         Hint.of("name your key with --sign KEY"));
-    return key.map(file -> SigningKey.read(file, () -> KeyCommand.passphrase(console, file)));
+    return keyFile.map(
+        file -> SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file)));
   }
 
   /// Who signs now, when the work is done.
-  static AttestationAuthor author(Optional<SigningKey> key) {
-    return AttestationAuthor.now(key, AsamanVersion.text());
+  static AttestationAuthor createAuthor(Optional<SigningKey> key) {
+    return AttestationAuthor.atCurrentTime(key, AsamanVersion.nameAndVersion());
   }
 
   /// A folder that came with a project may be a link to anywhere.
-  Path folder() {
+  Path resolveDirectory() {
     throwUsageIf(
-        folder.isEmpty() && Files.isSymbolicLink(USUAL),
-        USUAL + " is a link to another place",
+        directory.isEmpty() && Files.isSymbolicLink(DEFAULT_DIRECTORY),
+        DEFAULT_DIRECTORY + " is a link to another place",
         Hint.of("remove the link, or name another folder"));
-    return folder.orElse(USUAL);
+    return directory.orElse(DEFAULT_DIRECTORY);
   }
 }

@@ -15,17 +15,18 @@ final class BaselineRevisionOption {
       paramLabel = "REF",
       description =
           "Verify only the files that are new since this git revision or older lock file.")
-  Optional<String> reference = Optional.empty();
+  Optional<String> revisionOrLockFile = Optional.empty();
 
-  Optional<BaselineRevision> baseline(boolean applies, Map<String, String> environment) {
+  Optional<BaselineRevision> resolveBaseline(
+      boolean isSupportedByTargets, Map<String, String> environment) {
     throwUsageIf(
-        reference.isPresent() && !applies,
+        revisionOrLockFile.isPresent() && !isSupportedByTargets,
         "--since is for lock and requirements files or synced wheels, and none is named",
         Hint.of("name one"));
     throwUsageIf(
-        reference.filter(String::isBlank).isPresent(),
+        revisionOrLockFile.filter(String::isBlank).isPresent(),
         "--since is empty",
         Hint.of("name a git revision or an older lock file"));
-    return reference.map(name -> new BaselineRevision(name, environment));
+    return revisionOrLockFile.map(name -> new BaselineRevision(name, environment));
   }
 }

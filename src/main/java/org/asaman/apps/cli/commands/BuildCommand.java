@@ -47,14 +47,14 @@ import picocli.CommandLine.Option;
       "asaman build . --release      the same for an upload, into dist/"
     })
 public final class BuildCommand extends ProgramCommand {
-  @Mixin BuildInputOptions what = new BuildInputOptions();
+  @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description =
           "Write wheels and their records here (default: ./wheels, or the project's dist with --release).")
-  Optional<Path> output = Optional.empty();
+  Optional<Path> outputDirectory = Optional.empty();
 
   @Option(
       names = "--release",
@@ -65,134 +65,151 @@ public final class BuildCommand extends ProgramCommand {
   @Option(
       names = "--check",
       description = "Then rebuild each wheel under different conditions, as asaman stress does.")
-  boolean check;
+  boolean checkReproducibility;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
       description = "Write the result as JSON (- for standard output).")
-  Optional<Path> json = Optional.empty();
+  Optional<Path> jsonFile = Optional.empty();
 
   @Option(
       names = "--keep-sources",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Copy the source distributions beside the wheels.")
   boolean keepSources;
 
   @Option(
       names = "--raw",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Keep each wheel exactly as the build backend wrote it.")
-  boolean raw;
+  boolean keepRawWheels;
 
-  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
+  @Mixin AttestationSigningOptions signingOptions = new AttestationSigningOptions();
 
-  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
+  @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
+  @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public List<String> defaults() {
-    return what.defaults(release);
+  public List<String> readDefaultArguments() {
+    return inputOptions.readDefaultArguments(release);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    ReportFileWriter files = new ReportFileWriter();
-    files.json = json;
-    files.prepare(console);
-    what.resolve(release);
+    ReportFileWriter reportWriter = new ReportFileWriter();
+    reportWriter.jsonFile = jsonFile;
+    reportWriter.prepare(console);
+    inputOptions.resolveTargets(release);
     throwUsageIf(
-        release && !what.isOneProject(),
+        release && !inputOptions.isSingleProject(),
         "--release takes one project folder",
         Hint.of("run asaman build . --release in your project"));
     throwUsageIf(
-        release && (raw || what.noIsolation),
+        release && (keepRawWheels || inputOptions.noIsolation),
         "--release cannot be combined with --raw or --no-isolation",
         Hint.of("leave these out, so that others get the same bytes"));
-    repair.checkUsage(raw);
-    BuildRequest request = request();
-    Optional<SigningKey> key = evidence.key(console);
+    repairOptions.checkUsage(keepRawWheels);
+    BuildRequest request = createRequest();
+    Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
-        check && key.isPresent(),
+        checkReproducibility && key.isPresent(),
         "--check and --sign cannot be combined",
         Hint.of("run asaman stress --sign"));
-    if (check) {
-      ReproducibilityCheckRunner twice =
+    if (checkReproducibility) {
+      ReproducibilityCheckRunner checkRunner =
           new ReproducibilityCheckRunner(
-              BuildConditionVariation.DECIDING, /* naked= */ false, CachePolicy.USE);
+              BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY,
+              /* checksWithoutAsaman= */ false,
+              CachePolicy.USE);
       List<WheelReproducibilityResult> verdicts =
-          engine(common, (service, progress) -> twice.run(service, request, true, progress));
+          runWithBuildService(
+              commonOptions,
+              (service, progress) -> checkRunner.run(service, request, true, progress));
 
-      return new ReproducibilityReportPrinter(console, common.quiet, files, List.of()).of(verdicts);
+      return new ReproducibilityReportPrinter(console, commonOptions.quiet, reportWriter, List.of())
+          .printResults(verdicts);
     }
-    BuildResult result = engine(common, (service, progress) -> service.run(request, progress));
-    key.ifPresent(_ -> sign(result, AttestationSigningOptions.author(key)));
-    int exitCode = new BuildResultPrinter(console, common.quiet, json).of(result);
-    if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
-      console.line("");
+    BuildResult result =
+        runWithBuildService(commonOptions, (service, progress) -> service.run(request, progress));
+    key.ifPresent(_ -> signBuiltWheels(result, AttestationSigningOptions.createAuthor(key)));
+    int exitCode =
+        new BuildResultPrinter(console, commonOptions.quiet, jsonFile).printResult(result);
+    if (exitCode == ExitCode.OK && !commonOptions.quiet && !result.outcomes().isEmpty()) {
+      console.printLine("");
       (release
-              ? howToUpload(result)
-              : new InstallInstructionsFormatter(result, request, console.environment()).lines())
-          .forEach(console::line);
+              ? formatUploadInstructions(result)
+              : new InstallInstructionsFormatter(result, request, console.environment())
+                  .formatLines())
+          .forEach(console::printLine);
     }
     return exitCode;
   }
 
   /// Beside each wheel, unless there is a folder for it.
-  private void sign(BuildResult result, AttestationAuthor author) {
+  private void signBuiltWheels(BuildResult result, AttestationAuthor author) {
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
-      BuildRecord record = record(wheel);
-      if (evidence.folder.isPresent()) {
-        new AttestationFolder(evidence.folder(), author).add(record, wheel.file());
+      BuildRecord record = readBuildRecord(wheel);
+      if (signingOptions.directory.isPresent()) {
+        new AttestationFolder(signingOptions.resolveDirectory(), author)
+            .addBuildProvenance(record, wheel.file());
       } else {
-        AttestationFolder.beside(amongRecords(wheel), record, author);
+        AttestationFolder.writeProvenanceNextToWheel(pathInRecordsDirectory(wheel), record, author);
       }
     }
-    if (!common.quiet) {
-      String place =
-          evidence
-              .folder
+    if (!commonOptions.quiet) {
+      String attestationLocation =
+          signingOptions
+              .directory
               .map(Path::toString)
               .orElse(
                   release
-                      ? layout().recordsFolder(output()).toString()
+                      ? outputLayout().recordsFolder(resolveOutputDirectory()).toString()
                       : "the folder of the wheels");
-      console.status("signed what was built, in " + place);
+      console.status("signed what was built, in " + attestationLocation);
     }
   }
 
-  BuildRequest request() {
-    return common.request(
-        what, output(), raw, layout(), repair.repair(), remote.choice(console.environment()));
+  BuildRequest createRequest() {
+    return commonOptions.createRequest(
+        inputOptions,
+        resolveOutputDirectory(),
+        keepRawWheels,
+        outputLayout(),
+        repairOptions.toSettings(),
+        remoteOptions.toServerOptions(console.environment()));
   }
 
-  private Path output() {
-    return output.orElseGet(() -> release ? what.releaseFolder() : Path.of("./wheels"));
+  private Path resolveOutputDirectory() {
+    return outputDirectory.orElseGet(
+        () -> release ? inputOptions.defaultReleaseDirectory() : Path.of("./wheels"));
   }
 
-  private OutputFolderLayout layout() {
+  private OutputFolderLayout outputLayout() {
     return release
         ? OutputFolderLayout.RELEASE
         : keepSources ? OutputFolderLayout.WITH_SOURCES : OutputFolderLayout.WHEELS;
   }
 
-  private Path amongRecords(PackageBuildOutcome.Wheel wheel) {
-    return layout().recordsFolder(output()).resolve(String.valueOf(wheel.file().getFileName()));
+  private Path pathInRecordsDirectory(PackageBuildOutcome.Wheel wheel) {
+    return outputLayout()
+        .recordsFolder(resolveOutputDirectory())
+        .resolve(String.valueOf(wheel.file().getFileName()));
   }
 
-  private BuildRecord record(PackageBuildOutcome.Wheel wheel) {
-    return BuildRecord.read(Path.of(amongRecords(wheel) + BuildRecord.SUFFIX));
+  private BuildRecord readBuildRecord(PackageBuildOutcome.Wheel wheel) {
+    return BuildRecord.read(Path.of(pathInRecordsDirectory(wheel) + BuildRecord.SUFFIX));
   }
 
-  private List<String> howToUpload(BuildResult result) {
-    return ReleaseBuildSummaryFormatter.of(
-        output(),
+  private List<String> formatUploadInstructions(BuildResult result) {
+    return ReleaseBuildSummaryFormatter.formatLines(
+        resolveOutputDirectory(),
         result.outcomes().stream()
             .map(PackageBuildOutcome.Wheel.class::cast)
-            .map(this::record)
+            .map(this::readBuildRecord)
             .toList());
   }
 }

@@ -27,14 +27,14 @@ import picocli.CommandLine.Parameters;
 /// What is to be built, and where its build tools come from: the options of `asaman build` and
 /// `asaman stress` alike.
 public final class BuildInputOptions {
-  private static final Pattern SDIST =
+  private static final Pattern SDIST_NAME_PATTERN =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
 
   /// The command that needs a lock, whatever the options say.
-  Optional<String> lockedBy = Optional.empty();
+  Optional<String> commandRequiringLock = Optional.empty();
 
   /// The folders of projects.
-  final List<Path> projects = new ArrayList<>();
+  final List<Path> projectDirectories = new ArrayList<>();
 
   @Parameters(
       paramLabel = "TARGET",
@@ -47,37 +47,37 @@ public final class BuildInputOptions {
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
       description = "Build what a requirements file lists.")
-  List<Path> requirements = List.of();
+  List<Path> requirementsFiles = List.of();
 
   @Option(
       names = {"-s", "--source"},
       paramLabel = "SDIST",
       description = "Build a source distribution.")
-  List<Path> sources = List.of();
+  List<Path> sdistFiles = List.of();
 
   @Option(
       names = {"-d", "--directory"},
       paramLabel = "DIR",
       description = "Build every source distribution in a folder.")
-  List<Path> directories = List.of();
+  List<Path> sdistDirectories = List.of();
 
   @Option(
       names = "--locked",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description = "Fail if the file that asaman lock writes is missing or out of date.")
   boolean locked;
 
   @Option(
       names = "--bundle",
       paramLabel = "FILE",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description = "Build offline, with everything from this file of asaman bundle.")
   Optional<Path> bundle = Optional.empty();
 
   @Option(
       names = "--build-deps",
       paramLabel = "FROM",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Install build tools from wheels (binary, the default), or build them too (source, needs"
               + " asaman lock).")
@@ -85,20 +85,20 @@ public final class BuildInputOptions {
 
   @Option(
       names = {"--no-isolation", "--no-build-isolation"},
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Build with the packages of your interpreter, and install no build tools.")
   boolean noIsolation;
 
   @Option(names = "--skip-build-deps", hidden = true)
   boolean skipBuildDeps;
 
-  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
+  @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
 
-  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
+  @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
   /// What makes a lock necessary, if anything does.
-  Optional<String> lockOption() {
-    return lockedBy
+  Optional<String> findOptionRequiringLock() {
+    return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
         .or(() -> bundle.map(_ -> "--bundle"))
         .or(() ->
@@ -108,65 +108,75 @@ public final class BuildInputOptions {
   }
 
   /// All source distributions that are named, by themselves or by their folder.
-  List<Path> sdists() {
-    Stream<Path> inside =
-        directories.stream()
-            .flatMap(folder ->
-                FolderArgumentExpander.listMatching(folder, SDIST, "holds no source distribution")
+  List<Path> listSdists() {
+    Stream<Path> sdistsInDirectories =
+        sdistDirectories.stream()
+            .flatMap(directory ->
+                FolderArgumentExpander.listMatching(
+                    directory, SDIST_NAME_PATTERN, "holds no source distribution")
                     .stream());
-    return Stream.concat(sources.stream(), inside).toList();
+    return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
 
   /// Where the settings are that count for this.
-  private Path first() {
-    return Stream.of(requirements, targets)
+  private Path settingsLookupPath() {
+    return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
         .filter(path -> !PipedInputBuffer.isPipe(path))
         .findFirst()
-        .map(path -> isProject(path) ? path.resolve("pyproject.toml") : path)
+        .map(path -> isProjectDirectory(path) ? path.resolve("pyproject.toml") : path)
         .orElse(Path.of("pyproject.toml"));
   }
 
   /// The options of those settings. Sync's table counts only if its file is the one target.
   ///
-  /// @param project as for [#resolve]
-  List<String> defaults(boolean project) {
-    int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
-    Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
+  /// @param preferProjectDirectory as for [#resolveTargets]
+  List<String> readDefaultArguments(boolean preferProjectDirectory) {
+    int targetCount =
+        Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
+            .mapToInt(List::size)
+            .sum();
+    Path file =
+        targetCount == 0 && !preferProjectDirectory
+            ? findDefaultDependencyFile().orElse(settingsLookupPath())
+            : settingsLookupPath();
     ProjectConfig settings = UnixFileOwnership.readConfigBeside(file);
-    return (named > 1 ? settings : settings.forInput(file)).options();
+    return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
 
-  static Optional<Path> preferredInput() {
+  static Optional<Path> findDefaultDependencyFile() {
     return ProjectFinder.onlyInput().or(() -> DependencyFileFinder.findPreferred(Path.of("")));
   }
 
-  private static boolean isProject(Path folder) {
+  private static boolean isProjectDirectory(Path directory) {
     return Stream.of("pyproject.toml", "setup.py")
-        .anyMatch(file -> Files.isRegularFile(folder.resolve(file)));
+        .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
   /// Finds out what the targets are, and checks that it can be built.
   ///
-  /// @param project whether a project itself comes before the file that lists what it installs
-  void resolve(boolean project) {
-    requirements = new ArrayList<>(requirements);
-    sources = new ArrayList<>(sources);
-    directories = new ArrayList<>(directories);
-    targets.forEach(this::add);
-    if (Stream.of(requirements, sources, directories, projects).allMatch(List::isEmpty)) {
-      Optional<Path> here = Optional.of(Path.of(".")).filter(BuildInputOptions::isProject);
-      Path folder = Path.of("");
-      Optional<Path> file = preferredInput();
-      add(
-          (project ? here.or(() -> file) : file.or(() -> here))
-              .or(() -> DependencyFileFinder.findLowPriorityLock(folder))
-              .orElseThrow(() -> nothingToBuild(folder)));
+  /// @param preferProjectDirectory whether a project itself comes before the file that lists what
+  ///   it installs
+  void resolveTargets(boolean preferProjectDirectory) {
+    requirementsFiles = new ArrayList<>(requirementsFiles);
+    sdistFiles = new ArrayList<>(sdistFiles);
+    sdistDirectories = new ArrayList<>(sdistDirectories);
+    targets.forEach(this::addTarget);
+    if (Stream.of(requirementsFiles, sdistFiles, sdistDirectories, projectDirectories)
+        .allMatch(List::isEmpty)) {
+      Optional<Path> currentProject =
+          Optional.of(Path.of(".")).filter(BuildInputOptions::isProjectDirectory);
+      Path directory = Path.of("");
+      Optional<Path> file = findDefaultDependencyFile();
+      addTarget(
+          (preferProjectDirectory ? currentProject.or(() -> file) : file.or(() -> currentProject))
+              .or(() -> DependencyFileFinder.findLowPriorityLock(directory))
+              .orElseThrow(() -> createNoTargetError(directory)));
     }
-    if (lockOption().isEmpty()) {
-      requirements = PipedInputBuffer.captureAll(requirements, System.in);
+    if (findOptionRequiringLock().isEmpty()) {
+      requirementsFiles = PipedInputBuffer.captureAll(requirementsFiles, System.in);
     }
-    for (Path source : sources) {
+    for (Path source : sdistFiles) {
       if (!Files.isRegularFile(source)) {
         throw AsamanException.badFile(
             source, "is not a file", Hint.of("name a source distribution"));
@@ -176,24 +186,24 @@ public final class BuildInputOptions {
   }
 
   /// Whether the only target is a project folder, as for a release.
-  boolean isOneProject() {
-    return projects.size() == 1
-        && Stream.of(requirements, sources, directories).allMatch(List::isEmpty);
+  boolean isSingleProject() {
+    return projectDirectories.size() == 1
+        && Stream.of(requirementsFiles, sdistFiles, sdistDirectories).allMatch(List::isEmpty);
   }
 
   /// Where the release of that project goes by default.
-  Path releaseFolder() {
-    return projects.getFirst().resolve("dist").normalize();
+  Path defaultReleaseDirectory() {
+    return projectDirectories.getFirst().resolve("dist").normalize();
   }
 
-  private void add(Path target) {
-    Optional<Path> project = project(target);
-    if (project.isPresent()) {
-      projects.add(project.get());
+  private void addTarget(Path target) {
+    Optional<Path> projectDirectory = findProjectDirectory(target);
+    if (projectDirectory.isPresent()) {
+      projectDirectories.add(projectDirectory.get());
     } else if (Files.isDirectory(target)) {
-      directories.add(target);
-    } else if (SDIST.matcher(target.toString()).matches()) {
-      sources.add(target);
+      sdistDirectories.add(target);
+    } else if (SDIST_NAME_PATTERN.matcher(target.toString()).matches()) {
+      sdistFiles.add(target);
     } else {
       throwUsageIf(
           target.toString().endsWith(".whl"),
@@ -203,19 +213,20 @@ public final class BuildInputOptions {
           !Files.exists(target) && !PipedInputBuffer.isPipe(target),
           "'" + target + "' not found",
           Hint.of("name a requirements file, a project folder or a source distribution"));
-      requirements.add(target);
+      requirementsFiles.add(target);
     }
   }
 
   private void checkUsage() {
-    boolean needsLock = lockOption().isPresent();
-    String option = lockOption().orElse("");
+    boolean needsLock = findOptionRequiringLock().isPresent();
+    String option = findOptionRequiringLock().orElse("");
     throwUsageIf(
-        needsLock && !(sources.isEmpty() && directories.isEmpty()),
+        needsLock && !(sdistFiles.isEmpty() && sdistDirectories.isEmpty()),
         option + " needs a lock file, and a source distribution has none",
         Hint.of("name a requirements file"));
     throwUsageIf(
-        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
+        !projectDirectories.isEmpty()
+            && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
         "--bundle and --build-deps=source are not for project folders",
         Hint.of("name a requirements file"));
     throwUsageIf(
@@ -227,14 +238,16 @@ public final class BuildInputOptions {
         "--build-deps=source and --skip-build-deps cannot be combined",
         Hint.of("use one of them"));
     throwUsageIf(
-        bundle.isPresent() && requirements.size() > 1,
+        bundle.isPresent() && requirementsFiles.size() > 1,
         "a bundle belongs to one requirements file",
         Hint.of("name only that file"));
   }
 
-  private static AsamanException nothingToBuild(Path folder) {
+  private static AsamanException createNoTargetError(Path directory) {
     List<String> files =
-        ProjectDependencyFiles.listRequirementsFolder(folder).stream().map(Path::toString).toList();
+        ProjectDependencyFiles.listRequirementsFolder(directory).stream()
+            .map(Path::toString)
+            .toList();
     return AsamanException.usage(
         "this folder has neither a requirements or lock file nor a project",
         files.isEmpty()
@@ -243,11 +256,11 @@ public final class BuildInputOptions {
   }
 
   /// The project's folder, if a target names one.
-  static Optional<Path> project(Path target) {
+  static Optional<Path> findProjectDirectory(Path target) {
     return Optional.of(
             target.endsWith("pyproject.toml") || target.endsWith("setup.py")
                 ? target.resolveSibling(".")
                 : target)
-        .filter(BuildInputOptions::isProject);
+        .filter(BuildInputOptions::isProjectDirectory);
   }
 }

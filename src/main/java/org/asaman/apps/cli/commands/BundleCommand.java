@@ -26,13 +26,13 @@ import picocli.CommandLine.Option;
             + " BUNDLE.",
     exitCodeList = {"0:the bundle is written", "1:something could not be fetched"})
 public final class BundleCommand extends ProgramCommand {
-  @Mixin SingleRequirementsFileOption requirement = new SingleRequirementsFileOption();
+  @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "BUNDLE",
       description = "Write this file (default: ${DEFAULT-VALUE}).")
-  Path output = Path.of("bundle.tar");
+  Path bundleFile = Path.of("bundle.tar");
 
   @Option(
       names = "--build-deps",
@@ -42,36 +42,39 @@ public final class BundleCommand extends ProgramCommand {
               + " wheels only of those that are not built.")
   BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
-  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
+  @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
 
-  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
+  @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public Optional<Path> project() {
-    return Optional.of(requirement.first());
+  public Optional<Path> settingsLookupPath() {
+    return Optional.of(inputFileOption.settingsLookupPath());
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    BuildInputOptions what = new BuildInputOptions();
-    what.toolchain = toolchain;
-    what.packages = packages;
-    what.requirements = List.of(requirement.file());
-    what.buildDeps = buildDeps;
-    what.lockedBy = Optional.of("asaman bundle");
-    BuildRequest request = common.request(what, WheelRepairSettings.NONE, RemoteServerOptions.NONE);
-    SortedMap<String, Digest> files =
-        engine(common, (service, progress) -> service.bundle(request, output, progress));
-    if (!common.quiet) {
-      double megabytes = files.values().stream().mapToLong(Digest::size).sum() / 1e6;
-      console.line(
+    BuildInputOptions inputOptions = new BuildInputOptions();
+    inputOptions.toolchainOptions = toolchainOptions;
+    inputOptions.packageOptions = packageOptions;
+    inputOptions.requirementsFiles = List.of(inputFileOption.resolveFile());
+    inputOptions.buildDeps = buildDeps;
+    inputOptions.commandRequiringLock = Optional.of("asaman bundle");
+    BuildRequest request =
+        commonOptions.createRequest(
+            inputOptions, WheelRepairSettings.NONE, RemoteServerOptions.NONE);
+    SortedMap<String, Digest> digestsByPath =
+        runWithBuildService(
+            commonOptions, (service, progress) -> service.bundle(request, bundleFile, progress));
+    if (!commonOptions.quiet) {
+      double megabytes = digestsByPath.values().stream().mapToLong(Digest::size).sum() / 1e6;
+      console.printLine(
           String.format(
               Locale.ROOT,
               "%s: %s, %.1f MB",
-              output,
-              ProblemFormatter.pluralize(files.size(), "file"),
+              bundleFile,
+              ProblemFormatter.pluralize(digestsByPath.size(), "file"),
               megabytes));
     }
     return ExitCode.OK;

@@ -39,7 +39,7 @@ import picocli.CommandLine.TypeConversionException;
     footer = {"asaman cache --unused 30", "asaman cache --max-size 5GB"})
 public final class CacheCommand extends ProgramCommand {
   /// What the parts hold, in the order in which they are shown.
-  private static final Map<String, String> PARTS =
+  private static final Map<String, String> SECTION_DESCRIPTIONS =
       Map.of(
           "cas",
           "downloads, sources and wheels",
@@ -59,17 +59,17 @@ public final class CacheCommand extends ProgramCommand {
   @Option(
       names = "--max-size",
       paramLabel = "SIZE",
-      converter = Bytes.class,
+      converter = ByteSizeConverter.class,
       description =
           "Shrink the cache to this size now, such as 500MB or 50GB, and keep this limit (default:"
               + " 20GB).")
-  Optional<Long> limit = Optional.empty();
+  Optional<Long> maxSizeBytes = Optional.empty();
 
   @Option(
       names = "--unused",
       paramLabel = "DAYS",
       description = "Delete what you have not used for so many days.")
-  Optional<Integer> unused = Optional.empty();
+  Optional<Integer> maxUnusedDays = Optional.empty();
 
   @Option(
       names = "--repair",
@@ -83,23 +83,24 @@ public final class CacheCommand extends ProgramCommand {
       paramLabel = "DIR",
       description =
           "Use this cache (default: asaman in your system's folder for caches, such as ~/.cache).")
-  Optional<Path> folder = Optional.empty();
+  Optional<Path> cacheDirectory = Optional.empty();
 
   @Override
   public Integer call() {
     throwUsageIf(
-        unused.filter(days -> days < 0).isPresent(),
-        "--unused " + unused.orElse(0) + " is not a number of days",
+        maxUnusedDays.filter(days -> days < 0).isPresent(),
+        "--unused " + maxUnusedDays.orElse(0) + " is not a number of days",
         Hint.of("use 0 or more"));
     Path root =
-        folder.orElseGet(() ->
-            CommonCommandOptions.usualStore(console.environment(), OperatingSystem.current()));
+        cacheDirectory.orElseGet(() ->
+            CommonCommandOptions.defaultCacheDirectory(
+                console.environment(), OperatingSystem.current()));
     if (!Files.exists(root)) {
-      console.line(root + " is not there yet");
+      console.printLine(root + " is not there yet");
       return ExitCode.OK;
     }
     try (DiskCacheStore store = DiskCacheStore.open(root)) {
-      run(store.root(), store.cleaner());
+      cleanAndPrintUsage(store.root(), store.cleaner());
       return ExitCode.OK;
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -107,65 +108,77 @@ public final class CacheCommand extends ProgramCommand {
     }
   }
 
-  private void run(Path root, CacheCleaner cleaning) throws IOException {
-    if (limit.isPresent()) {
-      cleaning.writeSizeLimit(limit.get());
+  private void cleanAndPrintUsage(Path root, CacheCleaner cleaner) throws IOException {
+    if (maxSizeBytes.isPresent()) {
+      cleaner.writeSizeLimit(maxSizeBytes.get());
     }
     if (repair) {
-      RepairResult repaired = cleaning.repair();
-      console.line(
-          repaired.corruptFiles() == 0
+      RepairResult repairResult = cleaner.repair();
+      console.printLine(
+          repairResult.corruptFiles() == 0
               ? "no file is damaged"
-              : "removed " + repaired.corruptFiles() + " damaged files; asaman gets them again");
-      if (repaired.foldersInUse() > 0) {
+              : "removed "
+                  + repairResult.corruptFiles()
+                  + " damaged files; asaman gets them again");
+      if (repairResult.foldersInUse() > 0) {
         console.warning(
             Message.of(
                 "not checked, as other commands use them: "
-                    + repaired.foldersInUse()
+                    + repairResult.foldersInUse()
                     + " build environments or root file systems; repeat this when no asaman runs"));
       }
     }
-    if (limit.isPresent() || unused.isPresent()) {
-      Duration age = Duration.ofDays(unused.orElse(Integer.MAX_VALUE));
-      Size removed = cleaning.prune(age, cleaning.readSizeLimit());
-      console.line("removed " + text(removed.bytes()));
+    if (maxSizeBytes.isPresent() || maxUnusedDays.isPresent()) {
+      Duration maxUnusedAge = Duration.ofDays(maxUnusedDays.orElse(Integer.MAX_VALUE));
+      Size removedSize = cleaner.prune(maxUnusedAge, cleaner.readSizeLimit());
+      console.printLine("removed " + formatSize(removedSize.bytes()));
     }
-    Map<String, Size> sizes = cleaning.sizesBySection();
-    long all = sizes.values().stream().mapToLong(Size::bytes).sum();
-    console.line(root + " takes " + text(all) + ", and may take " + text(cleaning.readSizeLimit()));
-    sizes.forEach((part, size) -> {
+    Map<String, Size> sizes = cleaner.sizesBySection();
+    long totalBytes = sizes.values().stream().mapToLong(Size::bytes).sum();
+    console.printLine(
+        root
+            + " takes "
+            + formatSize(totalBytes)
+            + ", and may take "
+            + formatSize(cleaner.readSizeLimit()));
+    sizes.forEach((section, size) -> {
       if (size.count() > 0) {
-        console.line(String.format(Locale.ROOT, "%9s  %s", text(size.bytes()), PARTS.get(part)));
+        console.printLine(
+            String.format(
+                Locale.ROOT,
+                "%9s  %s",
+                formatSize(size.bytes()),
+                SECTION_DESCRIPTIONS.get(section)));
       }
     });
   }
 
   /// Three digits, in units of a thousand.
-  static String text(long bytes) {
+  static String formatSize(long bytes) {
     String[] units = {"bytes", "kB", "MB", "GB", "TB"};
     double size = bytes;
-    int unit = 0;
-    while (size >= 999.5 && unit < units.length - 1) {
+    int unitIndex = 0;
+    while (size >= 999.5 && unitIndex < units.length - 1) {
       size /= 1000;
-      unit++;
+      unitIndex++;
     }
-    String format = unit > 0 && size < 9.95 ? "%.1f %s" : "%.0f %s";
-    return String.format(Locale.ROOT, format, size, units[unit]).replace(".0 ", " ");
+    String format = unitIndex > 0 && size < 9.95 ? "%.1f %s" : "%.0f %s";
+    return String.format(Locale.ROOT, format, size, units[unitIndex]).replace(".0 ", " ");
   }
 
   /// Reads sizes such as `1.5GB`.
-  static final class Bytes implements ITypeConverter<Long> {
-    private static final Pattern SIZE =
+  static final class ByteSizeConverter implements ITypeConverter<Long> {
+    private static final Pattern SIZE_PATTERN =
         Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?) ?([kMGT])i?B?", Pattern.CASE_INSENSITIVE);
 
     @Override
     public Long convert(String value) {
-      Matcher size = SIZE.matcher(value);
-      if (!size.matches()) {
+      Matcher matcher = SIZE_PATTERN.matcher(value);
+      if (!matcher.matches()) {
         throw new TypeConversionException("'" + value + "' is not a size such as 500MB or 50GB");
       }
-      int power = "KMGT".indexOf(size.group(2).toUpperCase(Locale.ROOT)) + 1;
-      return Math.round(Double.parseDouble(size.group(1)) * Math.pow(1000, power));
+      int power = "KMGT".indexOf(matcher.group(2).toUpperCase(Locale.ROOT)) + 1;
+      return Math.round(Double.parseDouble(matcher.group(1)) * Math.pow(1000, power));
     }
   }
 }

@@ -54,10 +54,10 @@ public final class CanonicaliseCommand extends ProgramCommand {
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description = "Write here instead of replacing each file.")
-  Optional<Path> output = Optional.empty();
+  Optional<Path> outputDirectory = Optional.empty();
 
   @Option(names = "--check", description = "Write nothing, and show which files are canonical.")
-  boolean check;
+  boolean checkOnly;
 
   @Option(
       names = {"--source-date-epoch", "--sde"},
@@ -67,7 +67,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
           "Set the time of all files: seconds, or an ISO date (default: $SOURCE_DATE_EPOCH or "
               + BuildSettings.DEFAULT_EPOCH
               + ").")
-  Optional<Long> epoch = Optional.empty();
+  Optional<Long> sourceDateEpoch = Optional.empty();
 
   @Option(
       names = {"-q", "--quiet"},
@@ -75,34 +75,37 @@ public final class CanonicaliseCommand extends ProgramCommand {
   boolean quiet;
 
   /// The canonical form of one file, and what is different in it.
-  private record Form(Path file, Digest digest, List<String> changes) {}
+  private record CanonicalArchive(Path file, Digest digest, List<String> changes) {}
 
   @Override
   public Integer call() {
-    throwUsageIf(check && output.isPresent(), "--check writes nothing", Hint.of("leave -o out"));
-    Set<String> names = new HashSet<>();
+    throwUsageIf(
+        checkOnly && outputDirectory.isPresent(),
+        "--check writes nothing",
+        Hint.of("leave -o out"));
+    Set<String> seenFileNames = new HashSet<>();
     for (Path file : files) {
       throwUsageIf(
-          output.isPresent() && !names.add(String.valueOf(file.getFileName())),
+          outputDirectory.isPresent() && !seenFileNames.add(String.valueOf(file.getFileName())),
           "two files are named " + file.getFileName(),
           Hint.of("write them into different folders"));
     }
-    long seconds = epoch.orElseGet(this::environmentsEpoch);
+    long epochSeconds = sourceDateEpoch.orElseGet(this::readEpochFromEnvironment);
     int exitCode = ExitCode.OK;
     for (Path file : files) {
       try {
-        boolean changed = canonicalise(file, seconds);
-        exitCode = check && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
+        boolean changed = canonicalise(file, epochSeconds);
+        exitCode = checkOnly && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
       } catch (AsamanException e) {
         console.problem(e.problem());
-        exitCode = Math.max(exitCode, ExitCode.of(e.problem()));
+        exitCode = Math.max(exitCode, ExitCode.forProblem(e.problem()));
       }
     }
     return exitCode;
   }
 
   /// What the specification of SOURCE_DATE_EPOCH asks of every program that writes times.
-  private long environmentsEpoch() {
+  private long readEpochFromEnvironment() {
     String text = console.environment().getOrDefault("SOURCE_DATE_EPOCH", "");
     if (text.isEmpty()) {
       return BuildSettings.DEFAULT_EPOCH;
@@ -115,8 +118,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
   }
 
   /// Whether the file's bytes are others than those of its canonical form.
-  private boolean canonicalise(Path file, long seconds) {
-    boolean inPlace = output.isEmpty() && !check;
+  private boolean canonicalise(Path file, long epochSeconds) {
+    boolean inPlace = outputDirectory.isEmpty() && !checkOnly;
     if (!Files.isRegularFile(file)) {
       throw AsamanException.badFile(file, "is not a file", Hint.of("name a wheel or an sdist"));
     }
@@ -125,21 +128,26 @@ public final class CanonicaliseCommand extends ProgramCommand {
           file, "is a link", Hint.of("name the file itself, or another folder with -o"));
     }
     try {
-      Path work = Files.createTempDirectory("asaman-");
+      Path workDirectory = Files.createTempDirectory("asaman-");
       try {
-        Form form = form(file, copy(file, work, inPlace), work, seconds);
-        boolean changed = !form.changes().isEmpty();
-        if (output.isPresent() || (inPlace && changed)) {
-          write(form.file(), file);
+        CanonicalArchive canonicalArchive =
+            canonicaliseCopy(
+                file,
+                copyToWorkDirectory(file, workDirectory, inPlace),
+                workDirectory,
+                epochSeconds);
+        boolean changed = !canonicalArchive.changes().isEmpty();
+        if (outputDirectory.isPresent() || (inPlace && changed)) {
+          writeOutput(canonicalArchive.file(), file);
         }
         if (!quiet) {
-          String word = !changed ? "canonical" : check ? "not canonical" : "rewritten";
-          console.line(word + "  " + file + "  sha256:" + form.digest().hash());
-          form.changes().forEach(change -> console.line("  " + change));
+          String status = !changed ? "canonical" : checkOnly ? "not canonical" : "rewritten";
+          console.printLine(status + "  " + file + "  sha256:" + canonicalArchive.digest().hash());
+          canonicalArchive.changes().forEach(change -> console.printLine("  " + change));
         }
         return changed;
       } finally {
-        RecursiveDeleter.delete(work);
+        RecursiveDeleter.delete(workDirectory);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
@@ -148,8 +156,9 @@ public final class CanonicaliseCommand extends ProgramCommand {
 
   /// A copy that nobody else can exchange while it is read. What takes the place of a file is made
   /// of that very file, not of what a link leads to.
-  private static Path copy(Path file, Path work, boolean inPlace) throws IOException {
-    Path copy = Files.createDirectory(work.resolve("given")).resolve(file.getFileName());
+  private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean inPlace)
+      throws IOException {
+    Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
     OpenOption[] options =
         inPlace ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
     try (InputStream in = Files.newInputStream(file, options)) {
@@ -158,64 +167,74 @@ public final class CanonicaliseCommand extends ProgramCommand {
     return copy;
   }
 
-  private static Form form(Path file, Path copy, Path work, long seconds) {
+  private static CanonicalArchive canonicaliseCopy(
+      Path file, Path copy, Path workDirectory, long epochSeconds) {
     try {
-      return form(copy, work, seconds);
+      return createCanonicalArchive(copy, workDirectory, epochSeconds);
     } catch (AsamanException e) {
-      throw new AsamanException(ofFile(e.problem(), copy.toString(), file.toString()), e);
+      throw new AsamanException(withOriginalPath(e.problem(), copy.toString(), file.toString()), e);
     }
   }
 
-  private static Form form(Path file, Path work, long seconds) {
+  private static CanonicalArchive createCanonicalArchive(
+      Path file, Path workDirectory, long epochSeconds) {
     if (CanonicalSdist.hasSdistExtension(file)) {
-      CanonicalSdist sdist = CanonicalSdist.write(file, work, seconds);
-      return new Form(sdist.file(), sdist.digest(), sdist.changes());
+      CanonicalSdist sdist = CanonicalSdist.write(file, workDirectory, epochSeconds);
+      return new CanonicalArchive(sdist.file(), sdist.digest(), sdist.changes());
     }
     if (!file.toString().endsWith(".whl")) {
       throw AsamanException.badFile(
           file, "is neither a wheel nor an sdist", Hint.of("name a .whl or .tar.gz file"));
     }
     try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
-      CanonicalWheel written = CanonicalWheel.write(wheel, work, seconds);
-      return new Form(
-          written.file(),
-          written.digest(),
-          written.changes().stream().map(WheelNormalizationNote::sentence).toList());
+      CanonicalWheel canonicalWheel = CanonicalWheel.write(wheel, workDirectory, epochSeconds);
+      return new CanonicalArchive(
+          canonicalWheel.file(),
+          canonicalWheel.digest(),
+          canonicalWheel.changes().stream().map(WheelNormalizationNote::sentence).toList());
     }
   }
 
   /// What is wrong with the copy is wrong with the file.
-  private static Problem ofFile(Problem problem, String copy, String file) {
+  private static Problem withOriginalPath(Problem problem, String copyPath, String originalPath) {
     return switch (problem) {
-      case Problem.Multiple(List<Problem> all) ->
-          new Problem.Multiple(all.stream().map(each -> ofFile(each, copy, file)).toList());
-      case Problem.BadWheel(String path, String member, String what) when path.equals(copy) ->
-          new Problem.BadWheel(file, member, what);
-      case Problem.BadArchive(String path, String member, String what) when path.equals(copy) ->
-          new Problem.BadArchive(file, member, what);
-      case Problem.BadFile(String path, Message message) when path.equals(copy) ->
-          new Problem.BadFile(file, message);
+      case Problem.Multiple(List<Problem> problems) ->
+          new Problem.Multiple(
+              problems.stream()
+                  .map(nestedProblem -> withOriginalPath(nestedProblem, copyPath, originalPath))
+                  .toList());
+      case Problem.BadWheel(String path, String member, String message)
+          when path.equals(copyPath) ->
+          new Problem.BadWheel(originalPath, member, message);
+      case Problem.BadArchive(String path, String member, String message)
+          when path.equals(copyPath) ->
+          new Problem.BadArchive(originalPath, member, message);
+      case Problem.BadFile(String path, Message message) when path.equals(copyPath) ->
+          new Problem.BadFile(originalPath, message);
       case Problem other -> other;
     };
   }
 
   /// Puts the canonical form of a file into the output folder, or in the place of the file.
-  private void write(Path made, Path file) {
-    Path target = output.map(folder -> folder.resolve(file.getFileName())).orElse(file);
+  private void writeOutput(Path canonicalFile, Path originalFile) {
+    Path target =
+        outputDirectory
+            .map(directory -> directory.resolve(originalFile.getFileName()))
+            .orElse(originalFile);
     try {
-      if (output.isPresent()) {
-        Files.createDirectories(output.get());
-        AtomicFile.write(target, out -> Files.copy(made, out));
+      if (outputDirectory.isPresent()) {
+        Files.createDirectories(outputDirectory.get());
+        AtomicFile.write(target, out -> Files.copy(canonicalFile, out));
         return;
       }
-      AtomicFile.replace(target, out -> Files.copy(made, out));
+      AtomicFile.replace(target, out -> Files.copy(canonicalFile, out));
     } catch (IOException e) {
       throw AsamanException.badFile(
           target, "cannot be written", e, Hint.of("name another folder with -o"));
     }
-    Path record = Path.of(file + BuildRecord.SUFFIX);
-    if (Files.exists(record)) {
-      console.warning(Message.of(record + " describes the wheel as it was before"));
+    Path recordFile = Path.of(originalFile + BuildRecord.SUFFIX);
+    if (Files.exists(recordFile)) {
+      console.warning(Message.of(recordFile + " describes the wheel as it was before"));
     }
   }
 }

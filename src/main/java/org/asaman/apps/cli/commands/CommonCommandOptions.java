@@ -34,22 +34,22 @@ import picocli.CommandLine.TypeConversionException;
 /// The options that the commands share: the index, the interpreter, how builds run.
 public final class CommonCommandOptions {
   /// A year, in seconds.
-  private static final long LONGEST_TIMEOUT = 31_536_000;
+  private static final long MAX_TIMEOUT_SECONDS = 31_536_000;
 
   @Option(
       names = {"--source-date-epoch", "--sde"},
       paramLabel = "TIME",
       converter = SourceDateEpochConverter.class,
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Set SOURCE_DATE_EPOCH: seconds, or an ISO date (default: "
               + BuildSettings.DEFAULT_EPOCH
               + ").")
-  long epoch = BuildSettings.DEFAULT_EPOCH;
+  long sourceDateEpoch = BuildSettings.DEFAULT_EPOCH;
 
   @Option(
       names = "--no-hash",
-      order = CommandHelpFormatter.INDEX,
+      order = CommandHelpFormatter.INDEX_SECTION,
       description =
           "Accept lines without a hash or an exact version. The index then decides what you build.")
   boolean noHash;
@@ -57,42 +57,42 @@ public final class CommonCommandOptions {
   @Option(
       names = {"-i", "--index-url"},
       paramLabel = "URL",
-      order = CommandHelpFormatter.INDEX,
+      order = CommandHelpFormatter.INDEX_SECTION,
       description = "Use this index (default: those that your installer is configured to use).")
   Optional<String> indexUrl = Optional.empty();
 
   @Option(
       names = "--extra-index-url",
       paramLabel = "URL",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Look in this index too.")
   List<String> extraIndexUrls = List.of();
 
   @Option(
       names = "--with-index",
       paramLabel = "URL",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Use another index for build tools.")
-  Optional<String> withIndex = Optional.empty();
+  Optional<String> buildToolIndexUrl = Optional.empty();
 
   @Option(
       names = "--trusted-host",
       paramLabel = "HOST",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Do not check the certificate of this index host.")
   List<String> trustedHosts = List.of();
 
   @Option(
       names = {"-j", "--jobs"},
       paramLabel = "N",
-      order = CommandHelpFormatter.GENERAL,
+      order = CommandHelpFormatter.GENERAL_SECTION,
       description = "Run up to N builds at once (default: the number of processors).")
   int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--python",
       paramLabel = "PYTHON",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Build for this Python: a version such as 3.12, or a path (default: those of a hermetic lock, or python3). Repeat it for several.")
   List<String> pythons = List.of();
@@ -101,15 +101,15 @@ public final class CommonCommandOptions {
       names = {"--exclude-newer", "--as-of"},
       paramLabel = "DATE",
       converter = AsOfDateOptionConverter.class,
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Use build tools released before this date (default: the day each package was uploaded).")
-  Optional<ExcludeNewerCutoff> asOf = Optional.empty();
+  Optional<ExcludeNewerCutoff> excludeNewer = Optional.empty();
 
   @Option(
       names = "--sandbox",
       paramLabel = "FORM",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Choose the sandbox: ${COMPLETION-CANDIDATES}; none gives no protection (default: auto).")
   SandboxKind sandbox = SandboxKind.AUTO;
@@ -117,86 +117,86 @@ public final class CommonCommandOptions {
   @Option(
       names = "--root",
       paramLabel = "IMAGE",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Build inside a container image or another root file system: a folder, a tar or oci://HOST/NAME@sha256:...")
-  Optional<String> root = Optional.empty();
+  Optional<String> rootfs = Optional.empty();
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Stop a build that takes longer (default: after an hour without output, or 12 hours).")
-  Optional<Long> timeout = Optional.empty();
+  Optional<Long> timeoutSeconds = Optional.empty();
 
   @Option(
       names = "--find-links",
       paramLabel = "DIR",
-      order = CommandHelpFormatter.INDEX,
+      order = CommandHelpFormatter.INDEX_SECTION,
       description = "Look here first: a folder, or a page with links to archives.")
   List<String> findLinks = List.of();
 
   @Option(
       names = "--no-index",
-      order = CommandHelpFormatter.INDEX,
+      order = CommandHelpFormatter.INDEX_SECTION,
       description = "Use no index, only --find-links.")
   boolean noIndex;
 
   @Option(
       names = "--toolchain-mirror",
       paramLabel = "URL",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Get toolchains from this mirror of conda-forge: an address or a folder.")
   Optional<String> toolchainMirror = Optional.empty();
 
   @Option(
       names = {"--cache-dir", "--store"},
       paramLabel = "DIR",
-      order = CommandHelpFormatter.GENERAL,
+      order = CommandHelpFormatter.GENERAL_SECTION,
       description =
           "Keep downloads and results here (default: asaman in your system's folder for caches, such as ~/.cache).")
-  Optional<Path> store = Optional.empty();
+  Optional<Path> cacheDirectory = Optional.empty();
 
   @Option(
       names = {"-v", "--verbose"},
-      order = CommandHelpFormatter.GENERAL,
+      order = CommandHelpFormatter.GENERAL_SECTION,
       description = "Show every step.")
   boolean verbose;
 
   @Option(
       names = {"-q", "--quiet"},
-      order = CommandHelpFormatter.GENERAL,
+      order = CommandHelpFormatter.GENERAL_SECTION,
       description = "Show errors only.")
   public boolean quiet;
 
   /// Set by `asaman serve`.
-  OptionalInt ownPort = OptionalInt.empty();
+  OptionalInt localServerPort = OptionalInt.empty();
 
   void checkUsage() {
     OperatingSystem system = OperatingSystem.current();
 
     throwUsageIf(
-        root.isPresent() && system != OperatingSystem.LINUX,
+        rootfs.isPresent() && system != OperatingSystem.LINUX,
         "builds run in a root on Linux only",
         Hint.of("leave --root out on " + system));
     throwUsageIf(jobs < 1, "--jobs " + jobs + " is too few", Hint.of("use 1 or more"));
-    long seconds = timeout.orElse(1L);
+    long seconds = timeoutSeconds.orElse(1L);
     throwUsageIf(
         seconds < 1, "--timeout " + seconds + " is too short", Hint.of("use 1 second or more"));
     throwUsageIf(
-        seconds > LONGEST_TIMEOUT,
+        seconds > MAX_TIMEOUT_SECONDS,
         "--timeout " + seconds + " is too long",
-        Hint.of("use " + LONGEST_TIMEOUT + " or less"));
+        Hint.of("use " + MAX_TIMEOUT_SECONDS + " or less"));
     throwUsageIf(
-        root.isPresent() && sandbox == SandboxKind.NONE,
+        rootfs.isPresent() && sandbox == SandboxKind.NONE,
         "--root and --sandbox none cannot be combined",
         Hint.of("use one"));
     throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", Hint.of("use one"));
   }
 
   /// Parses an option's value in a converter. picocli adds the option's name to the error.
-  static <T> T convert(Supplier<T> parser) {
+  static <T> T parseOptionValue(Supplier<T> parser) {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {
@@ -204,34 +204,38 @@ public final class CommonCommandOptions {
     }
   }
 
-  static ProjectName project(String name) {
+  static ProjectName parseProjectName(String name) {
     return ExceptionTranslator.parseArgument(
         () -> ProjectName.of(name), "", Hint.of("name one project"));
   }
 
-  static Set<ProjectName> projects(List<String> names) {
+  static Set<ProjectName> parseProjectNames(List<String> names) {
     return names.stream()
-        .map(CommonCommandOptions::project)
+        .map(CommonCommandOptions::parseProjectName)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The folder that was named, else where the system's programs have their caches.
-  Path store(Map<String, String> environment) {
-    return store.orElseGet(() -> usualStore(environment, OperatingSystem.current()));
+  Path resolveCacheDirectory(Map<String, String> environment) {
+    return cacheDirectory.orElseGet(
+        () -> defaultCacheDirectory(environment, OperatingSystem.current()));
   }
 
-  static Path usualStore(Map<String, String> environment, OperatingSystem system) {
-    return usual(system.cacheHome(environment), "XDG_CACHE_HOME", "--cache-dir");
+  static Path defaultCacheDirectory(Map<String, String> environment, OperatingSystem system) {
+    return resolveAsamanSubdirectory(
+        system.cacheHome(environment), "XDG_CACHE_HOME", "--cache-dir");
   }
 
   /// Where a server keeps its results and its key.
-  static Path usualData(Map<String, String> environment) {
-    return usual(OperatingSystem.current().dataHome(environment), "XDG_DATA_HOME", "--data");
+  static Path defaultDataDirectory(Map<String, String> environment) {
+    return resolveAsamanSubdirectory(
+        OperatingSystem.current().dataHome(environment), "XDG_DATA_HOME", "--data");
   }
 
-  private static Path usual(Optional<Path> folder, String variable, String option) {
-    return folder
-        .map(found -> found.resolve("asaman"))
+  private static Path resolveAsamanSubdirectory(
+      Optional<Path> baseDirectory, String variable, String option) {
+    return baseDirectory
+        .map(directory -> directory.resolve("asaman"))
         .orElseThrow(() ->
             AsamanException.usage(
                 "neither " + variable + " nor HOME says where to remember things",
@@ -239,55 +243,67 @@ public final class CommonCommandOptions {
   }
 
   /// What is asked of a run that only reads these requirements files.
-  public BuildRequest request(List<Path> requirements, RemoteServerOptions servers) {
-    BuildInputOptions what = new BuildInputOptions();
-    what.requirements = requirements;
-    return request(what, WheelRepairSettings.NONE, servers);
+  public BuildRequest createRequest(List<Path> requirementsFiles, RemoteServerOptions servers) {
+    BuildInputOptions inputOptions = new BuildInputOptions();
+    inputOptions.requirementsFiles = requirementsFiles;
+    return createRequest(inputOptions, WheelRepairSettings.NONE, servers);
   }
 
   /// What is asked of a run that brings no wheels to the user.
-  public BuildRequest request(
-      BuildInputOptions what, WheelRepairSettings repair, RemoteServerOptions servers) {
-    return request(what, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
+  public BuildRequest createRequest(
+      BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
+    return createRequest(
+        inputOptions, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
   }
 
-  /// What is asked of a run; `output`, `raw` and `layout` are as in [BuildSettings].
-  public BuildRequest request(
-      BuildInputOptions what,
-      Path output,
-      boolean raw,
+  /// What is asked of a run; `outputDirectory`, `keepRawWheels` and `layout` are as in
+  /// [BuildSettings].
+  public BuildRequest createRequest(
+      BuildInputOptions inputOptions,
+      Path outputDirectory,
+      boolean keepRawWheels,
       OutputFolderLayout layout,
       WheelRepairSettings repair,
       RemoteServerOptions servers) {
     return new BuildRequest(
-        what.requirements,
-        what.sdists(),
-        what.projects,
+        inputOptions.requirementsFiles,
+        inputOptions.listSdists(),
+        inputOptions.projectDirectories,
         noHash,
-        what.lockOption(),
-        what.bundle,
+        inputOptions.findOptionRequiringLock(),
+        inputOptions.bundle,
         new BuildSettings(
-            epoch,
-            output,
+            sourceDateEpoch,
+            outputDirectory,
             jobs,
-            asOf,
-            timeout.map(Duration::ofSeconds).map(BuildTimeouts::of).orElse(BuildTimeouts.DEFAULT),
-            raw,
-            !what.noIsolation,
-            what.buildDeps,
+            excludeNewer,
+            timeoutSeconds
+                .map(Duration::ofSeconds)
+                .map(BuildTimeouts::of)
+                .orElse(BuildTimeouts.DEFAULT),
+            keepRawWheels,
+            !inputOptions.noIsolation,
+            inputOptions.buildDeps,
             layout,
             repair,
             new ToolchainOptions(
-                what.toolchain.spec,
+                inputOptions.toolchainOptions.spec,
                 toolchainMirror,
-                what.toolchain.hermetic || !what.toolchain.platforms.isEmpty(),
-                what.toolchain.platforms)),
+                inputOptions.toolchainOptions.hermetic
+                    || !inputOptions.toolchainOptions.platforms.isEmpty(),
+                inputOptions.toolchainOptions.platforms)),
         pythons,
         sandbox,
-        root,
+        rootfs,
         new CommandLineIndexOptions(
-            indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
+            indexUrl,
+            extraIndexUrls,
+            buildToolIndexUrl,
+            trustedHosts,
+            findLinks,
+            noIndex,
+            localServerPort),
         servers,
-        what.packages.of(what.requirements));
+        inputOptions.packageOptions.resolveSelection(inputOptions.requirementsFiles));
   }
 }

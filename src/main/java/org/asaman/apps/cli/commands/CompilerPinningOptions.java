@@ -14,14 +14,14 @@ final class CompilerPinningOptions {
   @Option(
       names = "--toolchain",
       paramLabel = "SPEC",
-      converter = Converter.class,
-      order = CommandHelpFormatter.BUILD,
+      converter = ToolchainSpecConverter.class,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description = "Use compilers from conda-forge, such as gcc=14.2,rust=1.89.")
   Optional<ToolchainSpec> spec = Optional.empty();
 
   @Option(
       names = "--hermetic",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
   boolean hermetic;
@@ -30,21 +30,21 @@ final class CompilerPinningOptions {
       names = "--platform",
       paramLabel = "NAME",
       converter = PlatformConverter.class,
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description = "Build hermetic wheels for linux-x86_64 or linux-aarch64. May be repeated.")
   List<LinuxTargetPlatform> platforms = List.of();
 
   static final class PlatformConverter implements ITypeConverter<LinuxTargetPlatform> {
     @Override
     public LinuxTargetPlatform convert(String text) {
-      return CommonCommandOptions.convert(() -> LinuxTargetPlatform.parse(text));
+      return CommonCommandOptions.parseOptionValue(() -> LinuxTargetPlatform.parse(text));
     }
   }
 
-  static final class Converter implements ITypeConverter<ToolchainSpec> {
+  static final class ToolchainSpecConverter implements ITypeConverter<ToolchainSpec> {
     @Override
     public ToolchainSpec convert(String text) {
-      ToolchainSpec spec = CommonCommandOptions.convert(() -> ToolchainSpec.parse(text));
+      ToolchainSpec spec = CommonCommandOptions.parseOptionValue(() -> ToolchainSpec.parse(text));
       if (spec.isHermetic()) {
         throw new TypeConversionException("to pin Python, use --hermetic with --python");
       }

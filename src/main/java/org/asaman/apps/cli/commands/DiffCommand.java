@@ -31,94 +31,101 @@ import picocli.CommandLine.Parameters;
             + " build records beside them, shows first which inputs differ.",
     exitCodeList = {"0:identical", "1:not identical"})
 public final class DiffCommand extends ProgramCommand {
-  private static final int MOST_PLACES = 200;
+  private static final int MAX_PRINTED_DIFFERENCES = 200;
 
   @Parameters(index = "0", paramLabel = "A", description = "A wheel or a source distribution.")
-  Path left = Path.of("");
+  Path leftArchive = Path.of("");
 
   @Parameters(index = "1", paramLabel = "B", description = "The one to compare it with.")
-  Path right = Path.of("");
+  Path rightArchive = Path.of("");
 
-  @Mixin ReportFileWriter files = new ReportFileWriter();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
   @Override
   public Integer call() {
-    files.prepare(console);
-    ArchiveComparisonResult comparison = ArchiveComparer.ofFunctions().compare(left, right);
-    List<BuildInputDifference> inputs = inputs();
-    print(comparison, inputs);
-    files.write(console, JsonReportFormatter.comparison(AsamanVersion.text(), comparison, inputs));
+    reportWriter.prepare(console);
+    ArchiveComparisonResult comparison =
+        ArchiveComparer.withFunctionComparison().compare(leftArchive, rightArchive);
+    List<BuildInputDifference> inputDifferences = compareBuildInputs();
+    printComparison(comparison, inputDifferences);
+    reportWriter.writeReports(
+        console,
+        JsonReportFormatter.formatDiffReport(
+            AsamanVersion.nameAndVersion(), comparison, inputDifferences));
     return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 
   /// What the records say, where there are two.
-  private List<BuildInputDifference> inputs() {
-    Path leftRecord = Path.of(left + BuildRecord.SUFFIX);
-    Path rightRecord = Path.of(right + BuildRecord.SUFFIX);
+  private List<BuildInputDifference> compareBuildInputs() {
+    Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
+    Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);
     return Files.isRegularFile(leftRecord) && Files.isRegularFile(rightRecord)
-        ? BuildRecordInputComparer.between(
+        ? BuildRecordInputComparer.findDifferences(
             BuildRecord.read(leftRecord), BuildRecord.read(rightRecord))
         : List.of();
   }
 
   /// The grade, differing inputs, then what differs by member.
-  private void print(ArchiveComparisonResult comparison, List<BuildInputDifference> inputs) {
+  private void printComparison(
+      ArchiveComparisonResult comparison, List<BuildInputDifference> inputDifferences) {
     // In the results of verify, `equivalent` is about machine code.
-    Object grade =
+    Object similarityLabel =
         comparison.grade() == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : comparison.grade();
-    console.line(grade + ": " + comparison.left() + " and " + comparison.right());
-    if (!inputs.isEmpty()) {
-      heading("inputs");
-      for (BuildInputDifference input : inputs) {
-        console.line("  " + input.input() + " " + input.what());
-        sides(input.left(), input.right());
+    console.printLine(similarityLabel + ": " + comparison.left() + " and " + comparison.right());
+    if (!inputDifferences.isEmpty()) {
+      printHeading("inputs");
+      for (BuildInputDifference input : inputDifferences) {
+        console.printLine("  " + input.input() + " " + input.what());
+        printLeftAndRightValues(input.left(), input.right());
       }
     }
-    Map<String, List<ArchiveDifference>> members = new LinkedHashMap<>();
+    Map<String, List<ArchiveDifference>> differencesByMember = new LinkedHashMap<>();
     comparison.differences().stream()
-        .limit(MOST_PLACES)
+        .limit(MAX_PRINTED_DIFFERENCES)
         .forEach(difference ->
-            members.computeIfAbsent(difference.member(), _ -> new ArrayList<>()).add(difference));
-    members.forEach((member, differences) -> {
-      heading(member.isEmpty() ? "the archive" : member);
-      differences.forEach(this::print);
+            differencesByMember
+                .computeIfAbsent(difference.member(), _ -> new ArrayList<>())
+                .add(difference));
+    differencesByMember.forEach((member, differences) -> {
+      printHeading(member.isEmpty() ? "the archive" : member);
+      differences.forEach(this::printDifference);
     });
-    int untold = comparison.differences().size() - MOST_PLACES;
-    if (untold > 0) {
-      console.line("");
-      console.line("and " + untold + " more; --json FILE has them");
+    int omittedCount = comparison.differences().size() - MAX_PRINTED_DIFFERENCES;
+    if (omittedCount > 0) {
+      console.printLine("");
+      console.printLine("and " + omittedCount + " more; --json FILE has them");
     }
   }
 
-  private void heading(String text) {
-    console.line("");
-    console.line("", text, "bold");
+  private void printHeading(String text) {
+    console.printLine("");
+    console.printStyledLine("", text, "bold");
   }
 
-  private void print(ArchiveDifference difference) {
-    console.line("  " + difference.kind() + " " + difference.place());
+  private void printDifference(ArchiveDifference difference) {
+    console.printLine("  " + difference.kind() + " " + difference.place());
     boolean isArchive = difference.kind() == ArchiveDifference.Kind.ARCHIVE;
     // A line that itself says what one side has.
-    boolean said =
+    boolean linesShowValues =
         difference.lines().stream().anyMatch(line -> isArchive || line.matches("[-+].*"));
-    if (!said) {
-      sides(difference.left(), difference.right());
+    if (!linesShowValues) {
+      printLeftAndRightValues(difference.left(), difference.right());
     }
-    difference.lines().forEach(this::side);
+    difference.lines().forEach(this::printDiffLine);
   }
 
-  private void sides(String left, String right) {
-    if (!left.isEmpty()) {
-      side("-" + left);
+  private void printLeftAndRightValues(String leftValue, String rightValue) {
+    if (!leftValue.isEmpty()) {
+      printDiffLine("-" + leftValue);
     }
-    if (!right.isEmpty()) {
-      side("+" + right);
+    if (!rightValue.isEmpty()) {
+      printDiffLine("+" + rightValue);
     }
   }
 
   /// A line that says what one side has, or both.
-  private void side(String line) {
+  private void printDiffLine(String line) {
     String colour = line.startsWith("-") ? "red" : line.startsWith("+") ? "green" : "";
-    console.line("    ", line, colour);
+    console.printStyledLine("    ", line, colour);
   }
 }

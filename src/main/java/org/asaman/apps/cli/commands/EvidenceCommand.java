@@ -56,16 +56,16 @@ public final class EvidenceCommand extends VerifyCommand {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "Write the archive here (default: ${DEFAULT-VALUE}).")
-  private Path output = Path.of("evidence.zip");
+  private Path archiveFile = Path.of("evidence.zip");
 
   public EvidenceCommand() {
-    rebuild = true; // or there would be no word on how a wheel is built
+    alwaysRebuild = true; // or there would be no word on how a wheel is built
   }
 
   @Override
-  public CommandLine in(Console caller) {
-    return without(
-        super.in(caller),
+  public CommandLine createCommandLine(Console commandConsole) {
+    return removeOptions(
+        super.createCommandLine(commandConsole),
         "--rebuild",
         "--no-rebuild",
         "--evidence",
@@ -76,105 +76,120 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   @Override
-  void finish(
+  void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,
       VerificationRunResult verification,
-      VerificationAttestationWriter results,
+      VerificationAttestationWriter attestationWriter,
       Optional<SigningKey> key)
       throws InterruptedException {
     PackageIndexClient index =
-        service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
-    Download download = new Download(index, service.store(), new TreeSet<>());
+        service.sdistIndex(
+            commonOptions.createRequest(List.of(), RemoteServerOptions.NONE), progress);
+    DistributionDownloader downloader =
+        new DistributionDownloader(index, service.store(), new TreeSet<>());
     AuditEvidenceArchiveWriter archive =
         new AuditEvidenceArchiveWriter(
-            service.store(), download, AttestationSigningOptions.author(key));
-    results.writeTo(archive.statements());
-    results.wheels().stream()
+            service.store(), downloader, AttestationSigningOptions.createAuthor(key));
+    attestationWriter.writeTo(archive.attestations());
+    attestationWriter.results().stream()
         .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
-        .forEach(
-            wheel -> archive.add(shipped(wheel, results, download), wheel.artifact().filename()));
-    archive.add(
+        .forEach(wheel ->
+            archive.addWheel(
+                createSbomEntry(wheel, attestationWriter, downloader),
+                wheel.artifact().filename()));
+    archive.addTextFile(
         "verification.json",
-        VerificationJsonFormatter.of(AsamanVersion.text(), VerificationReport.of(verification)));
-    List<String> lines =
-        results.wheels().stream()
+        VerificationJsonFormatter.format(
+            AsamanVersion.nameAndVersion(), VerificationReport.of(verification)));
+    List<String> summaryLines =
+        attestationWriter.results().stream()
             .map(wheel ->
                 "%-9s %s %s  %s"
                         .formatted(
-                            wheel.result(),
+                            wheel.matchLevel(),
                             wheel.artifact().name(),
                             wheel.artifact().version(),
                             wheel.summary())
                         .stripTrailing()
-                    + (results.isForeign(wheel)
+                    + (attestationWriter.isDownloadedWheelInWheelhouse(wheel)
                         ? " (the published wheel, not built from source)"
                         : "")
-                    + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
+                    + wheel
+                        .repositoryCheck()
+                        .map(outcome -> " (" + outcome.label() + ")")
+                        .orElse(""))
             .toList();
-    archive.write(output, lines, BuildSettings.DEFAULT_EPOCH);
-    if (!download.missing().isEmpty()) {
+    archive.write(archiveFile, summaryLines, BuildSettings.DEFAULT_EPOCH);
+    if (!downloader.failedDownloads().isEmpty()) {
       console.status(
-          "not in the archive, because they could not be downloaded: " + download.missing());
+          "not in the archive, because they could not be downloaded: "
+              + downloader.failedDownloads());
     }
-    console.status("wrote " + output);
+    console.status("wrote " + archiveFile);
   }
 
   /// Gets files by their hashes, from wherever the index lists them now.
-  private record Download(PackageIndexClient index, DiskCacheStore store, SortedSet<String> missing)
-      implements AuditEvidenceArchiveWriter.Source {
-    SbomPythonPackage tool(String name, String version, String fileName, String sha256) {
+  private record DistributionDownloader(
+      PackageIndexClient index, DiskCacheStore store, SortedSet<String> failedDownloads)
+      implements AuditEvidenceArchiveWriter.SdistFetcher {
+    SbomPythonPackage downloadBuildTool(
+        String name, String version, String fileName, String sha256) {
       return new SbomPythonPackage(
-          name, version, sha256, file(name, fileName, sha256, Optional.empty()), Optional.empty());
+          name, version, sha256, fetch(name, fileName, sha256, Optional.empty()), Optional.empty());
     }
 
     @Override
-    public Optional<Path> file(String project, String name, String sha256, Optional<URI> url) {
+    public Optional<Path> fetch(String project, String fileName, String sha256, Optional<URI> url) {
       if (sha256.isEmpty()) {
         return Optional.empty();
       }
       DistributionFile file =
           new DistributionFile(
-              name, PackageIndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
+              fileName, PackageIndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
       try {
         return Optional.of(
             store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
-        missing.add(name);
+        failedDownloads.add(fileName);
         return Optional.empty();
       }
     }
   }
 
-  private static SbomWheelWithBuildInputs shipped(
-      WheelVerificationResult wheel, VerificationAttestationWriter results, Download download) {
+  private static SbomWheelWithBuildInputs createSbomEntry(
+      WheelVerificationResult wheel,
+      VerificationAttestationWriter attestationWriter,
+      DistributionDownloader downloader) {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
-    Optional<BuildRecord> record = wheel.attempt().inputs().flatMap(UsedRebuildInputs::rebuilt);
-    SbomPythonPackage part =
+    Optional<BuildRecord> record =
+        wheel.localRebuild().inputs().flatMap(UsedRebuildInputs::rebuilt);
+    SbomPythonPackage sbomPackage =
         new SbomPythonPackage(
             name,
             wheel.artifact().version(),
             sha256,
-            results
-                .built(wheel)
+            attestationWriter
+                .findLocallyBuiltWheel(wheel)
                 .map(WheelWithBuildRecord::wheel)
-                .or(() -> download.file(name, filename, sha256, Optional.empty())),
-            wheel.repository());
-    boolean isPublished = results.isForeign(wheel);
+                .or(() -> downloader.fetch(name, filename, sha256, Optional.empty())),
+            wheel.repositoryCheck());
+    boolean isPublished = attestationWriter.isDownloadedWheelInWheelhouse(wheel);
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       return new SbomWheelWithBuildInputs(
-          part,
+          sbomPackage,
           Optional.of(
-              new RebuildRecipe.ListedFile(
+              new RebuildRecipe.PublishedFile(
                   inputs.sdist().filename(),
                   inputs.sdist().sha256(),
                   record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
               .map(tool ->
-                  download.tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                  downloader.downloadBuildTool(
+                      tool.name(), tool.version(), tool.filename(), tool.sha256()))
               .toList(),
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)
@@ -185,23 +200,30 @@ public final class EvidenceCommand extends VerifyCommand {
           isPublished);
     }
     return wheel
-        .attempt()
+        .localRebuild()
         .recipe()
         .map(recipe ->
             new SbomWheelWithBuildInputs(
-                part,
+                sbomPackage,
                 Optional.of(recipe.sdist()),
                 recipe.tools().stream()
                     .map(tool ->
-                        download.tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                        downloader.downloadBuildTool(
+                            tool.name(), tool.version(), tool.filename(), tool.sha256()))
                     .toList(),
                 recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
                 List.of(),
                 List.of(),
-                wheel.attempt().rebuilt().map(RebuiltWheelInfo::libraries).orElse(List.of()),
+                wheel
+                    .localRebuild()
+                    .rebuiltWheel()
+                    .map(RebuiltWheelInfo::libraries)
+                    .orElse(List.of()),
                 isPublished))
         .orElseGet(() ->
-            SbomWheelWithBuildInputs.withoutBuild(
-                part, wheel.attempt().inputs().flatMap(UsedRebuildInputs::sdist), isPublished));
+            SbomWheelWithBuildInputs.withoutBuildInputs(
+                sbomPackage,
+                wheel.localRebuild().inputs().flatMap(UsedRebuildInputs::sdist),
+                isPublished));
   }
 }

@@ -48,8 +48,8 @@ import picocli.CommandLine.Spec;
       "1:a wheel is missing or refused, or the file is out of date"
     })
 public final class GenerateCommand extends ProgramCommand {
-  private static final String NAME = "asaman-generate";
-  private static final String CHECK = "--check";
+  private static final String PROGRAM_NAME = "asaman-generate";
+  private static final String CHECK_OPTION = "--check";
 
   private final ProgressListener listener =
       WheelBuildService.deduplicateMessages(event -> ProgressDisplay.print(event, console));
@@ -60,19 +60,19 @@ public final class GenerateCommand extends ProgramCommand {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "Write this file (default: verified-NAME beside the requirements file).")
-  private Optional<Path> output = Optional.empty();
+  private Optional<Path> outputFile = Optional.empty();
 
   @Option(
       names = {"-w", "--wheels"},
       paramLabel = "DIR",
       description = "Look for the wheels here (default: the setting output, or ./wheels).")
-  private Optional<Path> wheels = Optional.empty();
+  private Optional<Path> wheelDirectory = Optional.empty();
 
   @Option(
       names = {"-s", "--skip"},
       paramLabel = "NAME",
       description = "Leave out a project. May be repeated.")
-  private List<String> skip = List.of();
+  private List<String> skippedPackages = List.of();
 
   @Option(
       names = "--format",
@@ -89,11 +89,11 @@ public final class GenerateCommand extends ProgramCommand {
   private Optional<String> python = Optional.empty();
 
   @Option(
-      names = CHECK,
+      names = CHECK_OPTION,
       description =
           "Write nothing, and fail if the existing file is out of date. Without wheels this checks"
               + " all but the hashes.")
-  private boolean check;
+  private boolean checkOnly;
 
   @Option(
       names = "--quorum",
@@ -107,62 +107,70 @@ public final class GenerateCommand extends ProgramCommand {
       paramLabel = "REQUIREMENT",
       description =
           "The lock or requirements file that was built (default: the one in this folder); with --check there may be several.")
-  private List<Path> requirements = List.of();
+  private List<Path> requirementsFiles = List.of();
 
   @Option(names = "--no-dev", description = "Leave out the group dev.")
   private boolean noDev;
 
-  @Mixin private GroupAndExtraOptions selection = new GroupAndExtraOptions();
+  @Mixin private GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
 
   @Override
   public Integer call() throws InterruptedException {
-    if (requirements.isEmpty()) {
-      requirements = List.of(new SingleRequirementsFileOption().file());
+    if (requirementsFiles.isEmpty()) {
+      requirementsFiles = List.of(new SingleRequirementsFileOption().resolveFile());
     }
-    if (check) {
-      checkAll();
+    if (checkOnly) {
+      checkGeneratedFiles();
       return ExitCode.OK;
     }
     throwUsageIf(
-        requirements.size() > 1,
+        requirementsFiles.size() > 1,
         "asaman-generate takes one requirements file, except with --check",
         Hint.of("name one of them"));
-    report(
-        generate()
-            .write(requirements.getFirst(), stored -> selection(requirements.getFirst(), stored)),
+    printSummary(
+        createWriter()
+            .write(
+                requirementsFiles.getFirst(),
+                savedSelection -> resolveSelection(requirementsFiles.getFirst(), savedSelection)),
         "");
     return ExitCode.OK;
   }
 
   /// Checks every file, and reports the problems of all at once.
-  private void checkAll() throws InterruptedException {
-    List<Path> inputs = requirements.stream().map(OutputFormat::inputOf).distinct().toList();
+  private void checkGeneratedFiles() throws InterruptedException {
+    List<Path> inputs = requirementsFiles.stream().map(OutputFormat::inputOf).distinct().toList();
     throwUsageIf(
-        inputs.size() > 1 && output.isPresent(),
+        inputs.size() > 1 && outputFile.isPresent(),
         "-o names one file, and several are checked",
         Hint.of("leave it out"));
-    Path usual =
+    Path defaultWheelDirectory =
         UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
-    boolean withoutWheels =
-        wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
+    boolean skipHashCheck =
+        wheelDirectory.isEmpty()
+            && format == OutputFormat.REQUIREMENTS
+            && Files.notExists(defaultWheelDirectory);
     throwUsageIf(
-        withoutWheels && quorum.isPresent(),
-        "--quorum needs the wheels, and there are none in " + usual,
+        skipHashCheck && quorum.isPresent(),
+        "--quorum needs the wheels, and there are none in " + defaultWheelDirectory,
         Hint.of("name their folder with -w"));
-    if (withoutWheels) {
+    if (skipHashCheck) {
       listener.warn(
           "hashes are not checked: there are no wheels in "
-              + usual
+              + defaultWheelDirectory
               + "; build them with asaman, or name their folder with -w");
     }
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {
       try {
-        report(
-            generate()
-                .check(input, stored -> selection(input, stored), withoutWheels, command(input)),
-            withoutWheels ? "up to date, hashes not checked: " : "up to date: ");
+        printSummary(
+            createWriter()
+                .check(
+                    input,
+                    savedSelection -> resolveSelection(input, savedSelection),
+                    skipHashCheck,
+                    formatRegenerateCommand(input)),
+            skipHashCheck ? "up to date, hashes not checked: " : "up to date: ");
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
@@ -170,31 +178,34 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private GroupAndExtraSelection selection(Path input, GroupAndExtraSelection stored) {
-    GroupAndExtraSelection named = selection.over(stored, requirements);
+  private GroupAndExtraSelection resolveSelection(
+      Path input, GroupAndExtraSelection savedSelection) {
+    GroupAndExtraSelection requestedSelection =
+        selectionOptions.overrideSavedSelection(savedSelection, requirementsFiles);
     return noDev
         ? PackageInstallFilter.WITHOUT_DEV.effectiveSelection(
-            new ParsedProjectFileCache(console.environment(), named).parse(input), named)
-        : named;
+            new ParsedProjectFileCache(console.environment(), requestedSelection).parse(input),
+            requestedSelection)
+        : requestedSelection;
   }
 
-  private VerifiedFileWriter generate() {
+  private VerifiedFileWriter createWriter() {
     return new VerifiedFileWriter(
         format,
-        output,
-        wheels,
-        CommonCommandOptions.projects(skip),
+        outputFile,
+        wheelDirectory,
+        CommonCommandOptions.parseProjectNames(skippedPackages),
         python,
         quorum,
         console.environment(),
         listener);
   }
 
-  private void report(VerifiedFileWriter.Generated generated, String how) {
-    VerifiedFile file = generated.content();
-    console.line(
-        generated.path()
-            + (": " + how + file.lines().size())
+  private void printSummary(VerifiedFileWriter.Generated generatedFile, String statusPrefix) {
+    VerifiedFile file = generatedFile.content();
+    console.printLine(
+        generatedFile.path()
+            + (": " + statusPrefix + file.lines().size())
             + (file.lines().size() == 1 ? " requirement, " : " requirements, ")
             + (file.hashes() + (file.hashes() == 1 ? " wheel" : " wheels"))
             + (file.published().isEmpty()
@@ -206,17 +217,17 @@ public final class GenerateCommand extends ProgramCommand {
   }
 
   /// What writes the file that is checked.
-  private String command(Path requirement) {
+  private String formatRegenerateCommand(Path requirementsFile) {
     Stream<String> options =
         spec.commandLine().getParseResult().matchedOptions().stream()
-            .filter(option -> !option.longestName().equals(CHECK))
+            .filter(option -> !option.longestName().equals(CHECK_OPTION))
             .flatMap(option ->
                 option.arity().max() == 0
                     ? Stream.of(option.longestName())
                     : option.originalStringValues().stream()
                         .flatMap(value -> Stream.of(option.shortestName(), value)));
-    return Stream.of(Stream.of(NAME), options, Stream.of(requirement.toString()))
-        .flatMap(words -> words)
+    return Stream.of(Stream.of(PROGRAM_NAME), options, Stream.of(requirementsFile.toString()))
+        .flatMap(arguments -> arguments)
         .map(ShellQuoter::quote)
         .collect(Collectors.joining(" "));
   }

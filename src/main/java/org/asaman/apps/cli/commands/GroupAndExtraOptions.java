@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /// The options that choose among the groups and extras of a lock file.
 final class GroupAndExtraOptions {
   /// Empties a list, as in pip.
-  static final String NONE = ":none:";
+  static final String CLEAR_LIST_VALUE = ":none:";
 
   @Option(
       names = "--group",
@@ -26,28 +26,33 @@ final class GroupAndExtraOptions {
       description = "Also take this extra of the locked project.")
   List<String> extras = List.of();
 
-  @Mixin AllGroupsAndExtrasOptions scope = new AllGroupsAndExtrasOptions();
+  @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
-  /// @param files the locks and requirements files of the run
-  GroupAndExtraSelection of(List<Path> files, boolean installed) {
-    GroupAndExtraSelection selection = scope.selection(installed, names(groups), names(extras));
+  /// @param dependencyFiles the locks and requirements files of the run
+  GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean installed) {
+    GroupAndExtraSelection selection =
+        selectAllOptions.toSelection(
+            installed, valuesAfterLastClear(groups), valuesAfterLastClear(extras));
     throwUsageIf(
-        files.isEmpty() && selection.hasNamedGroupsOrExtras(),
+        dependencyFiles.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "--group and --extra are for lock files, and none is named",
         Hint.of("name one"));
     return selection;
   }
 
   /// Named groups replace the recorded groups, and named extras the recorded extras.
-  GroupAndExtraSelection over(GroupAndExtraSelection recorded, List<Path> files) {
-    GroupAndExtraSelection named = of(files, false);
-    GroupAndExtraSelection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
-    GroupAndExtraSelection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
-    return GroupAndExtraSelection.toBuild(ofGroups.groups(), ofExtras.extras())
-        .withAll(ofGroups.allGroups(), ofExtras.allExtras());
+  GroupAndExtraSelection overrideSavedSelection(
+      GroupAndExtraSelection savedSelection, List<Path> dependencyFiles) {
+    GroupAndExtraSelection commandLineSelection = toSelection(dependencyFiles, false);
+    GroupAndExtraSelection groupSelection =
+        groups.isEmpty() && !selectAllOptions.allGroups ? savedSelection : commandLineSelection;
+    GroupAndExtraSelection extraSelection =
+        extras.isEmpty() && !selectAllOptions.allExtras ? savedSelection : commandLineSelection;
+    return GroupAndExtraSelection.toBuild(groupSelection.groups(), extraSelection.extras())
+        .withAll(groupSelection.allGroups(), extraSelection.allExtras());
   }
 
-  static List<String> names(List<String> values) {
-    return values.subList(values.lastIndexOf(NONE) + 1, values.size());
+  static List<String> valuesAfterLastClear(List<String> values) {
+    return values.subList(values.lastIndexOf(CLEAR_LIST_VALUE) + 1, values.size());
   }
 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = "0:the key was made or shown",
     footer = {"asaman key new builder.pem", "asaman verify --sign builder.pem"})
 public final class KeyCommand extends ProgramCommand {
-  private static final String VARIABLE = "ASAMAN_KEY_PASSPHRASE";
+  private static final String PASSPHRASE_VARIABLE = "ASAMAN_KEY_PASSPHRASE";
 
   /// What to do with a key.
   enum Action {
@@ -50,77 +50,79 @@ public final class KeyCommand extends ProgramCommand {
   private Action action = Action.SHOW;
 
   @Parameters(index = "1", paramLabel = "FILE", description = "The file of the key.")
-  private Path file = Path.of("");
+  private Path keyFile = Path.of("");
 
   @Option(names = "--pem", description = "Show the public half as openssl and cosign read it.")
-  private boolean pem;
+  private boolean printAsPem;
 
   @Override
   public Integer call() {
     VerifyingKey key =
         action == Action.NEW
-            ? make()
-            : SigningKey.readVerifyingKey(file, () -> passphrase(console, file));
-    if (pem) {
-      console.lines(key.toPem());
+            ? generateKeyFile()
+            : SigningKey.readVerifyingKey(keyFile, () -> readPassphrase(console, keyFile));
+    if (printAsPem) {
+      console.printLines(key.toPem());
     } else {
-      console.line(key.toString());
+      console.printLine(key.toString());
     }
     return ExitCode.OK;
   }
 
-  private VerifyingKey make() {
-    throwUsageIf(Files.exists(file), file + " is there already", Hint.of("name a new file"));
+  private VerifyingKey generateKeyFile() {
+    throwUsageIf(Files.exists(keyFile), keyFile + " is there already", Hint.of("name a new file"));
     SigningKey key = SigningKey.generate();
-    write(file, key, newPassphrase());
-    console.status("wrote " + file + "; keep it secret. Others need only this line:");
+    writePrivateKey(keyFile, key, readNewPassphrase());
+    console.status("wrote " + keyFile + "; keep it secret. Others need only this line:");
     return key.verifyingKey();
   }
 
   /// Writes a key that only its owner can read.
-  static void write(Path file, SigningKey key, char[] passphrase) {
-    byte[] text = key.toPem(passphrase).getBytes(StandardCharsets.US_ASCII);
+  static void writePrivateKey(Path keyFile, SigningKey key, char[] passphrase) {
+    byte[] pemBytes = key.toPem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
-      FilePermissions.createPrivateFile(file);
+      FilePermissions.createPrivateFile(keyFile);
     } catch (FileAlreadyExistsException _) {
-      throw AsamanException.usage(file + " is there already", Hint.of("name a new file"));
+      throw AsamanException.usage(keyFile + " is there already", Hint.of("name a new file"));
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another file"));
+      throw AsamanException.badFile(keyFile, "cannot be written", e, Hint.of("name another file"));
     }
     try {
-      Files.write(file, text);
+      Files.write(keyFile, pemBytes);
     } catch (IOException e) {
-      boolean _ = file.toFile().delete();
-      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another file"));
+      boolean _ = keyFile.toFile().delete();
+      throw AsamanException.badFile(keyFile, "cannot be written", e, Hint.of("name another file"));
     }
   }
 
-  private char[] newPassphrase() {
-    String given = console.environment().get(VARIABLE);
-    if (given != null) {
-      return given.toCharArray();
+  private char[] readNewPassphrase() {
+    String environmentPassphrase = console.environment().get(PASSPHRASE_VARIABLE);
+    if (environmentPassphrase != null) {
+      return environmentPassphrase.toCharArray();
     }
-    char[] first = ask("Passphrase for " + file + " (empty for none): ");
+    char[] passphrase = promptForPassphrase("Passphrase for " + keyFile + " (empty for none): ");
     throwUsageIf(
-        !Arrays.equals(first, ask("The same again: ")),
+        !Arrays.equals(passphrase, promptForPassphrase("The same again: ")),
         "the two passphrases differ",
         Hint.of("run it again"));
-    return first;
+    return passphrase;
   }
 
   /// What a key is encrypted with.
-  static char[] passphrase(Console console, Path file) {
-    String given = console.environment().get(VARIABLE);
-    return given != null ? given.toCharArray() : ask("Passphrase for " + file + ": ");
+  static char[] readPassphrase(Console console, Path keyFile) {
+    String environmentPassphrase = console.environment().get(PASSPHRASE_VARIABLE);
+    return environmentPassphrase != null
+        ? environmentPassphrase.toCharArray()
+        : promptForPassphrase("Passphrase for " + keyFile + ": ");
   }
 
-  private static char[] ask(String question) {
+  private static char[] promptForPassphrase(String prompt) {
     return Optional.ofNullable(System.console())
         .filter(java.io.Console::isTerminal)
-        .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", question)))
+        .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", prompt)))
         .orElseThrow(() ->
             AsamanException.usage(
                 "there is no terminal to ask for the passphrase of the key",
-                Hint.of("set " + VARIABLE)));
+                Hint.of("set " + PASSPHRASE_VARIABLE)));
   }
 }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
 public final class LockCommand extends ProgramCommand {
 
-  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
+  @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
       names = "--build-deps",
@@ -60,16 +60,16 @@ public final class LockCommand extends ProgramCommand {
       description =
           "Start with the published wheel of this build tool. Needed if tools require each other to be"
               + " built. May be repeated.")
-  List<String> seeds = List.of();
+  List<String> bootstrapTools = List.of();
 
   @Option(
       names = "--allow-binary",
       paramLabel = "NAME",
       description =
           "Take the wheel of this build tool, and build the others from source. May be repeated.")
-  List<String> binaries = List.of();
+  List<String> allowedBinaryTools = List.of();
 
-  @Mixin UpgradePackagesOption upgrade = new UpgradePackagesOption();
+  @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
 
   @Option(
       names = "--graph",
@@ -77,148 +77,153 @@ public final class LockCommand extends ProgramCommand {
       arity = "0..1",
       fallbackValue = "text",
       description = "Print the lock file as a graph: text, json or dot.")
-  Optional<DependencyGraphFormat> graph = Optional.empty();
+  Optional<DependencyGraphFormat> graphFormat = Optional.empty();
 
   @Option(
       names = "--why",
       paramLabel = "NAME",
       description = "Print which packages need a build tool, as the lock file has it.")
-  Optional<String> why = Optional.empty();
+  Optional<String> toolToExplain = Optional.empty();
 
-  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
+  @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
 
-  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
+  @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
+  @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public Optional<Path> project() {
-    return Optional.of(named.first());
+  public Optional<Path> settingsLookupPath() {
+    return Optional.of(inputFileOption.settingsLookupPath());
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    common.checkUsage();
-    upgrade.moveFilesTo(named);
-    Path requirement = named.project().orElseGet(named::file);
-    boolean project = named.project().isPresent();
-    Path file =
-        project ? BuildLockFile.pathForProject(requirement) : BuildLockFile.pathFor(requirement);
-    if (graph.isPresent() || why.isPresent()) {
-      return print(requirement, file);
+    commonOptions.checkUsage();
+    upgradeOption.moveFileArgumentsTo(inputFileOption);
+    Path inputPath = inputFileOption.findProjectDirectory().orElseGet(inputFileOption::resolveFile);
+    boolean isProjectDirectory = inputFileOption.findProjectDirectory().isPresent();
+    Path lockFile =
+        isProjectDirectory
+            ? BuildLockFile.pathForProject(inputPath)
+            : BuildLockFile.pathFor(inputPath);
+    if (graphFormat.isPresent() || toolToExplain.isPresent()) {
+      return printDependencyGraph(inputPath, lockFile);
     }
-    BuildInputOptions what = new BuildInputOptions();
-    what.toolchain = toolchain;
-    what.packages = packages;
-    if (project) {
-      what.projects.add(requirement);
+    BuildInputOptions inputOptions = new BuildInputOptions();
+    inputOptions.toolchainOptions = toolchainOptions;
+    inputOptions.packageOptions = packageOptions;
+    if (isProjectDirectory) {
+      inputOptions.projectDirectories.add(inputPath);
     } else {
-      what.requirements = List.of(requirement);
+      inputOptions.requirementsFiles = List.of(inputPath);
     }
     BuildRequest request =
-        common.request(what, WheelRepairSettings.NONE, remote.choice(console.environment()));
-    LockUpdateOptions choice =
-        upgrade
-            .choice(buildDeps, seeds, binaries)
+        commonOptions.createRequest(
+            inputOptions,
+            WheelRepairSettings.NONE,
+            remoteOptions.toServerOptions(console.environment()));
+    LockUpdateOptions updateOptions =
+        upgradeOption
+            .toLockUpdateOptions(buildDeps, bootstrapTools, allowedBinaryTools)
             .withWheels(
-                project
+                isProjectDirectory
                     ? List.of()
                     : ProjectDependencyFiles.glob(
-                        UnixFileOwnership.readConfigBeside(requirement)
-                            .forInput(requirement)
-                            .output(),
+                        UnixFileOwnership.readConfigBeside(inputPath).forInput(inputPath).output(),
                         "*.whl"));
-    List<String> dropped =
-        BuildLockFile.readSelection(file).options().stream()
+    List<String> droppedOptions =
+        BuildLockFile.readSelection(lockFile).options().stream()
             .filter(option -> !request.packages().options().contains(option))
             .toList();
     List<SyncChange> changes = new ArrayList<>();
-    WheelBuildService.LockResult locked =
-        engine(
-            common,
+    WheelBuildService.LockResult lockResult =
+        runWithBuildService(
+            commonOptions,
             (service, progress) -> {
-              WheelBuildService.LockResult made =
-                  service.lock(withStatedPython(request), choice, progress);
+              WheelBuildService.LockResult result =
+                  service.lock(withConfiguredPythons(request), updateOptions, progress);
               if (request.packages().syncSettings().isPresent()) {
                 SettingsUpdate update =
                     ProjectReader.settingsFor(
-                        request, made.lock(), service.newPlanner(request, _ -> {}));
+                        request, result.lock(), service.newPlanner(request, _ -> {}));
                 if (!update.edits().isEmpty()) {
                   changes.add(SettingsWriter.save(update.file(), update.edits()));
                 }
               }
-              return made;
+              return result;
             });
-    if (!common.quiet) {
-      SyncChangeFormatter.of(changes, true).forEach(console::status);
-      SyncChangeFormatter.of(locked.changes()).forEach(console::status);
-      if (!dropped.isEmpty() && !request.packages().isSynced()) {
+    if (!commonOptions.quiet) {
+      SyncChangeFormatter.formatChanges(changes, true).forEach(console::status);
+      SyncChangeFormatter.formatLockDiff(lockResult.changes()).forEach(console::status);
+      if (!droppedOptions.isEmpty() && !request.packages().isSynced()) {
         console.warning(
             Message.of(
                 "the lock no longer has "
-                    + String.join(" ", dropped)
+                    + String.join(" ", droppedOptions)
                     + "; repeat such options, or use asaman sync, which keeps them"));
       }
-      report(locked.lock(), file + (locked.fileChanged() ? ": " : ": did not change: "));
+      printSummary(
+          lockResult.lock(), lockFile + (lockResult.fileChanged() ? ": " : ": did not change: "));
     }
     return ExitCode.OK;
   }
 
-  private static BuildRequest withStatedPython(BuildRequest request) {
+  private static BuildRequest withConfiguredPythons(BuildRequest request) {
     return request.pythons().isEmpty() && request.rootfs().isEmpty()
         ? request
             .packages()
             .syncSettings()
-            .map(stated -> request.withPythons(stated.lockOptions().minorVersions()))
+            .map(settings -> request.withPythons(settings.lockOptions().minorVersions()))
             .orElse(request)
         : request;
   }
 
-  private void report(MultiTargetBuildLock lock, String start) {
-    console.line(
-        start
+  private void printSummary(MultiTargetBuildLock lock, String prefix) {
+    console.printLine(
+        prefix
             + lock.locks().stream()
-                .map(one ->
-                    counts(one) + (lock.locks().size() > 1 ? " for Python " + one.target() : ""))
+                .map(targetLock ->
+                    formatCounts(targetLock)
+                        + (lock.locks().size() > 1 ? " for Python " + targetLock.target() : ""))
                 .collect(Collectors.joining("; ")));
   }
 
-  private String counts(BuildLock lock) {
-    int requested = lock.requestedPackages().size();
-    int more = lock.packages().size() - requested;
-    String chain = " (" + more + " built from source)";
-    return (named.project().isPresent()
+  private String formatCounts(BuildLock lock) {
+    int requestedCount = lock.requestedPackages().size();
+    int sourceBuiltToolCount = lock.packages().size() - requestedCount;
+    String sourceBuiltSuffix = " (" + sourceBuiltToolCount + " built from source)";
+    return (inputFileOption.findProjectDirectory().isPresent()
             ? ""
-            : ProblemFormatter.pluralize(requested, "package") + ", ")
+            : ProblemFormatter.pluralize(requestedCount, "package") + ", ")
         + ProblemFormatter.pluralize(lock.requirements().size(), "build tool")
-        + (lock.fromSource() || more > 0 ? chain : "")
+        + (lock.fromSource() || sourceBuiltToolCount > 0 ? sourceBuiltSuffix : "")
         + (lock.publishedWheels().isEmpty()
             ? ""
             : ", " + ProblemFormatter.pluralize(lock.publishedWheels().size(), "published wheel"));
   }
 
-  private Integer print(Path requirement, Path file) {
+  private Integer printDependencyGraph(Path inputPath, Path lockFile) {
     BuildLock lock =
-        (named.project().isPresent()
-                ? BuildLockFile.readProject(requirement)
-                : BuildLockFile.read(requirement))
-            .map(all ->
-                all.bestMatch(
+        (inputFileOption.findProjectDirectory().isPresent()
+                ? BuildLockFile.readProject(inputPath)
+                : BuildLockFile.read(inputPath))
+            .map(multiTargetLock ->
+                multiTargetLock.bestMatch(
                     new PythonBuildTarget(
-                        common.pythons.stream().findFirst().orElse(""),
-                        toolchain.platforms.stream()
+                        commonOptions.pythons.stream().findFirst().orElse(""),
+                        toolchainOptions.platforms.stream()
                             .findFirst()
                             .orElse(LinuxTargetPlatform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    file, "not found", Hint.of("make it with asaman lock " + requirement)));
-    graph.ifPresent(format -> console.lines(format.render(lock)));
-    why.ifPresent(name ->
-        console.lines(
+                    lockFile, "not found", Hint.of("make it with asaman lock " + inputPath)));
+    graphFormat.ifPresent(format -> console.printLines(format.render(lock)));
+    toolToExplain.ifPresent(name ->
+        console.printLines(
             DependencyGraphFormat.renderDependents(
-                lock, CommonCommandOptions.project(name), file)));
+                lock, CommonCommandOptions.parseProjectName(name), lockFile)));
     return ExitCode.OK;
   }
 }

@@ -64,66 +64,67 @@ import org.asaman.proof.verify.WheelVerificationService;
 
 /// A server, from its start until somebody stops it.
 final class PackageIndexServerRunner implements ServerJobExecutor {
-  private static final int LISTED = 10;
-  private static final long LOOK = 300;
+  private static final int STARTUP_QUEUE_PRIORITY = 10;
+  private static final long POLL_INTERVAL_MILLIS = 300;
 
   private final ServeCommand options;
-  private final WheelVerificationDatabase wheels;
-  private final Path evidence;
+  private final WheelVerificationDatabase database;
+  private final Path attestationDirectory;
   private final SigningKey key;
   private final WheelBuildService service;
   private final ProgressDisplay progress;
-  private volatile ProgressListener shown;
+  private volatile ProgressListener listener;
   private final RemoteServerOptions servers;
   private final VerificationPolicy policy;
-  private final Set<ProgressEvent> notes = ConcurrentHashMap.newKeySet();
+  private final Set<ProgressEvent> reportedMessages = ConcurrentHashMap.newKeySet();
 
   /// What installers take; nothing is built with it.
-  private final WheelBuildService.RebuildSession listed;
+  private final WheelBuildService.RebuildSession lookupSession;
 
-  private final InstallableWheelFinder selector;
+  private final InstallableWheelFinder wheelFinder;
 
   PackageIndexServerRunner(
       ServeCommand options,
-      WheelVerificationDatabase wheels,
-      Path evidence,
+      WheelVerificationDatabase database,
+      Path attestationDirectory,
       SigningKey key,
       WheelBuildService service,
       ProgressDisplay progress)
       throws InterruptedException {
     this.options = options;
-    options.common.ownPort = OptionalInt.of(options.port);
-    this.wheels = wheels;
-    this.evidence = evidence;
+    options.commonOptions.localServerPort = OptionalInt.of(options.port);
+    this.database = database;
+    this.attestationDirectory = attestationDirectory;
     this.key = key;
     this.service = service;
     this.progress = progress;
-    this.shown = progress;
-    this.servers = options.remote.choice(options.console.environment());
+    this.listener = progress;
+    this.servers = options.remoteOptions.toServerOptions(options.console.environment());
     this.policy =
         VerificationPolicy.of(
             Optional.empty(),
             UnixFileOwnership.readVerifyConfig(
-                    ProjectDependencyFiles.settingsLookupPath(options.settings()))
+                    ProjectDependencyFiles.settingsLookupPath(options.primaryInputFile()))
                 .verify()
-                .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.repository)
+                .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.requireRepositoryMatch)
                 .withFlagIf(
                     BooleanVerificationSetting.STRICT,
                     options.policy == UnverifiedWheelServingPolicy.STRICT));
-    options.machineCode.check(policy);
+    options.machineCodeOption.checkEnabledIfRequired(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
-    options.common.timeout =
-        options.common.timeout.or(() -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
-    this.listed = verifier(RemoteServerOptions.NONE).builds();
+    options.commonOptions.timeoutSeconds =
+        options.commonOptions.timeoutSeconds.or(
+            () -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
+    this.lookupSession = createVerifier(RemoteServerOptions.NONE).openRebuildSession();
 
-    this.selector =
+    this.wheelFinder =
         new InstallableWheelFinder(
             service.store(),
-            listed.index(),
-            listed.python(),
-            PublishedDistributionFetcher.Kind.BEST);
-    BuildRequest request = options.common.request(List.of(), servers);
-    BuildPlan plan = listed.rebuilders().getFirst().plan();
+            lookupSession.index(),
+            lookupSession.python(),
+            PublishedDistributionFetcher.WheelFilter.BEST);
+    BuildRequest request = options.commonOptions.createRequest(List.of(), servers);
+    BuildPlan plan = lookupSession.rebuilders().getFirst().plan();
     if (servers.equals(RemoteServerOptions.NONE)
         || servers
             .selectServer(request, plan.system(), plan.configs())
@@ -133,65 +134,69 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     }
   }
 
-  private WheelVerificationService verifier(RemoteServerOptions where) {
+  private WheelVerificationService createVerifier(RemoteServerOptions remoteServers) {
     return new WheelVerificationService(
         service,
-        VerifyOptions.ofServer(
-            AsamanVersion.text(),
-            options.common.request(options.requirements, where),
-            options.scope.selection(true, List.of(), List.of()),
-            options.machineCode.enabled,
+        VerifyOptions.forServer(
+            AsamanVersion.nameAndVersion(),
+            options.commonOptions.createRequest(options.requirementsFiles, remoteServers),
+            options.selectAllOptions.toSelection(true, List.of(), List.of()),
+            options.machineCodeOption.enabled,
             policy),
-        once());
+        createDeduplicatingListener());
   }
 
   /// Every wheel is verified as if it was the only one: what is true of all is said once.
-  private ProgressListener once() {
+  private ProgressListener createDeduplicatingListener() {
     return event -> {
       if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning)
-          || notes.add(event)) {
-        shown.onEvent(event);
+          || reportedMessages.add(event)) {
+        listener.onEvent(event);
       }
     };
   }
 
   void serve() throws InterruptedException {
-    try (listed;
-        ServeCommand.Log log = options.new Log();
+    try (lookupSession;
+        ServeCommand.JsonLogWriter log = options.new JsonLogWriter();
         PackageIndexServer server =
             new PackageIndexServer(
-                new PackageIndexServer.Place(
-                    options.host, options.port, options.certificate, options.certificateKey),
-                new PackageIndexServer.Rules(options.policy, policy.require(), policy.config()),
-                new PackageIndexServer.Parts(
-                    wheels,
+                new PackageIndexServer.ListenOptions(
+                    options.host, options.port, options.tlsCertificateFile, options.tlsKeyFile),
+                new PackageIndexServer.PolicyOptions(
+                    options.policy, policy.requiredLevel(), policy.config()),
+                new PackageIndexServer.Dependencies(
+                    database,
                     this,
-                    listed.index(),
+                    lookupSession.index(),
                     service.store(),
-                    evidence,
-                    AsamanVersion.text(),
-                    jobs(),
+                    attestationDirectory,
+                    AsamanVersion.nameAndVersion(),
+                    maxConcurrentJobs(),
                     InstantSource.system(),
                     log))) {
-      String address = address(server.port());
-      shown.note(
-          "listening on " + address + ", with packages " + listed.index().describeLocations());
-      if (!options.requirements.isEmpty()) {
-        verifyListed(server);
+      String serverUrl = formatLocalUrl(server.port());
+      listener.note(
+          "listening on "
+              + serverUrl
+              + ", with packages "
+              + lookupSession.index().describeLocations());
+      if (!options.requirementsFiles.isEmpty()) {
+        verifyStartupRequirements(server);
       }
-      settle();
-      if (!options.common.quiet) {
-        options.console.line(
+      switchToPlainOutput();
+      if (!options.commonOptions.quiet) {
+        options.console.printLine(
             "pip install -i "
-                + address
+                + serverUrl
                 + "simple/ "
-                + (options.requirements.isEmpty()
-                        || DependencyFileReader.isLock(options.requirements.getFirst())
+                + (options.requirementsFiles.isEmpty()
+                        || DependencyFileReader.isLock(options.requirementsFiles.getFirst())
                     ? "PACKAGE"
-                    : "-r " + options.requirements.getFirst()));
+                    : "-r " + options.requirementsFiles.getFirst()));
       }
       while (server.isRunning()) {
-        Thread.sleep(LOOK);
+        Thread.sleep(POLL_INTERVAL_MILLIS);
       }
       throw AsamanException.usage(
           "the server stopped listening", Hint.of("see how many files it may open"));
@@ -199,221 +204,245 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
   }
 
   /// Where this machine reaches it.
-  private String address(int port) {
+  private String formatLocalUrl(int port) {
     String host =
         switch (options.host) {
           case "0.0.0.0", "::" -> "127.0.0.1";
-          case String other when other.contains(":") -> "[" + other + "]";
-          case String other -> other;
+          case String hostName when hostName.contains(":") -> "[" + hostName + "]";
+          case String hostName -> hostName;
         };
-    return (options.certificate.isPresent() ? "https://" : "http://") + host + ":" + port + "/";
+    return (options.tlsCertificateFile.isPresent() ? "https://" : "http://")
+        + host
+        + ":"
+        + port
+        + "/";
   }
 
   /// A build server is given more to do than this machine could.
-  private int jobs() {
-    return options.remote.addresses.isEmpty()
-        ? options.common.jobs
+  private int maxConcurrentJobs() {
+    return options.remoteOptions.serverUrls.isEmpty()
+        ? options.commonOptions.jobs
         : Math.max(
-            options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
+            options.commonOptions.jobs,
+            options.remoteOptions.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
   /// Waits until all that the files list is verified, by whatever server, and reports it.
-  private void verifyListed(PackageIndexServer server) throws InterruptedException {
+  private void verifyStartupRequirements(PackageIndexServer server) throws InterruptedException {
     List<RequirementLine> lines =
-        listed.inputs().stream().flatMap(input -> input.lines().stream()).toList();
-    shown.onEvent(new ProgressEvent.WorkPlanned(lines.size()));
+        lookupSession.inputs().stream().flatMap(input -> input.lines().stream()).toList();
+    listener.onEvent(new ProgressEvent.WorkPlanned(lines.size()));
     List<String> hashes =
-        lines.stream().flatMap(line -> ask(server, line).stream()).distinct().toList();
-    while (hashes.stream().anyMatch(wheels::isWaiting)) {
-      Thread.sleep(LOOK);
+        lines.stream()
+            .flatMap(line -> enqueueRequirement(server, line).stream())
+            .distinct()
+            .toList();
+    while (hashes.stream().anyMatch(database::isRunningOrDue)) {
+      Thread.sleep(POLL_INTERVAL_MILLIS);
     }
-    wheels.queue(Integer.MAX_VALUE).stream()
+    database.findPending(Integer.MAX_VALUE).stream()
         .filter(wheel -> hashes.contains(wheel.sha256()))
         .forEach(
-            wheel -> shown.warn(wheel.filename() + " is tried again later: " + wheel.summary()));
+            wheel -> listener.warn(wheel.filename() + " is tried again later: " + wheel.summary()));
     List<WheelVerificationResult> results =
         hashes.stream()
-            .flatMap(hash -> wheels.report(hash).stream())
-            .map(WheelVerificationResultJson::read)
+            .flatMap(hash -> database.findReportJson(hash).stream())
+            .map(WheelVerificationResultJson::deserialize)
             .toList();
     VerificationCoverage coverage =
         new SkippedRequirementCollector(
-                listed.inputs(),
-                listed.python(),
-                new PublishedDistributionFetcher(service.store(), listed.index()),
-                shown)
-            .report(
+                lookupSession.inputs(),
+                lookupSession.python(),
+                new PublishedDistributionFetcher(service.store(), lookupSession.index()),
+                listener)
+            .reportCoverage(
                 results,
                 lines.stream()
                     .flatMap(line -> DependencyToVerify.of(line).stream())
-                    .flatMap(this::otherWheels)
+                    .flatMap(this::findSkippedWheels)
                     .toList());
-    settle();
-    String built =
+    switchToPlainOutput();
+    String sourceBuiltReleases =
         hashes.stream()
-            .flatMap(hash -> wheels.builtSource(hash).stream())
+            .flatMap(hash -> database.findBuiltSdist(hash).stream())
             .map(wheel -> wheel.project() + " " + wheel.version())
             .collect(Collectors.joining(", "));
-    if (!built.isEmpty() && !options.common.quiet) {
-      options.console.line("built from source, as the index has no wheel: " + built);
+    if (!sourceBuiltReleases.isEmpty() && !options.commonOptions.quiet) {
+      options.console.printLine(
+          "built from source, as the index has no wheel: " + sourceBuiltReleases);
     }
     new VerificationTextFormatter(
-            options.console::line, options.common.quiet, options.common.verbose)
-        .print(VerificationReport.of(policy.decide(results, coverage)));
+            options.console::printLine, options.commonOptions.quiet, options.commonOptions.verbose)
+        .print(VerificationReport.of(policy.evaluate(results, coverage)));
   }
 
-  private Stream<VerificationCoverage.LeftOut> otherWheels(DependencyToVerify dependency) {
+  private Stream<VerificationCoverage.SkippedItem> findSkippedWheels(
+      DependencyToVerify dependency) {
     try {
-      InstallableWheelFinder.Selected selected = selector.select(dependency);
-      selected
+      InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
+      selection
           .missing()
-          .forEach(file -> shown.warn(dependency.release().displayName() + ": " + file.describe()));
-      return selected.leftOut().stream();
+          .forEach(
+              file -> listener.warn(dependency.release().displayName() + ": " + file.describe()));
+      return selection.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // asking the server for it has reported this
     }
   }
 
   /// Ends the rows of what runs: from now on, each result is a line.
-  private void settle() {
+  private void switchToPlainOutput() {
     progress.close();
-    shown =
-        options.common.quiet
+    listener =
+        options.commonOptions.quiet
             ? _ -> {}
-            : ProgressDisplay.plain(options.console, options.common.verbose);
+            : ProgressDisplay.createPlainText(options.console, options.commonOptions.verbose);
   }
 
   /// Nothing is asked of what no index has.
-  private List<String> ask(PackageIndexServer server, RequirementLine line) {
-    if (line.target() instanceof RequirementTarget.Unbuildable other) {
-      shown.warn(
-          other instanceof RequirementTarget.Invalid odd
-              ? ProblemFormatter.oneLine(odd.problem())
-              : line.origin() + ": " + other + " does not come from an index, and is not served");
+  private List<String> enqueueRequirement(PackageIndexServer server, RequirementLine line) {
+    if (line.target() instanceof RequirementTarget.Unbuildable unbuildableTarget) {
+      listener.warn(
+          unbuildableTarget instanceof RequirementTarget.Invalid invalidTarget
+              ? ProblemFormatter.oneLine(invalidTarget.problem())
+              : line.origin()
+                  + ": "
+                  + unbuildableTarget
+                  + " does not come from an index, and is not served");
     }
-    if (!(line.target() instanceof RequirementTarget.Named(Requirement named))
-        || named.url().isPresent()) {
+    if (!(line.target() instanceof RequirementTarget.Named(Requirement requirement))
+        || requirement.url().isPresent()) {
       return List.of();
     }
     try {
-      List<String> queued =
+      List<String> queuedHashes =
           DependencyToVerify.of(line)
-              .map(dependency -> server.ask(dependency, LISTED))
-              .orElseGet(() -> server.ask(named, LISTED));
-      if (queued.isEmpty()) {
-        shown.warn(
+              .map(dependency -> server.enqueue(dependency, STARTUP_QUEUE_PRIORITY))
+              .orElseGet(() -> server.enqueue(requirement, STARTUP_QUEUE_PRIORITY));
+      if (queuedHashes.isEmpty()) {
+        listener.warn(
             line.origin()
                 + ": "
-                + named
+                + requirement
                 + " is not verified; pin a version that the index has for this Python");
       }
-      return queued;
+      return queuedHashes;
     } catch (AsamanException e) {
-      shown.warn(named + ": " + ProblemFormatter.oneLine(e.problem()));
+      listener.warn(requirement + ": " + ProblemFormatter.oneLine(e.problem()));
       return List.of();
     }
   }
 
   @Override
-  public org.asaman.formats.requirements.Version python() {
-    return org.asaman.formats.requirements.Version.parse(listed.python().version());
+  public org.asaman.formats.requirements.Version pythonVersion() {
+    return org.asaman.formats.requirements.Version.parse(lookupSession.python().version());
   }
 
   @Override
-  public List<DistributionFile> choose(DependencyToVerify wanted) {
-    return selector.listed(wanted);
+  public List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency) {
+    return wheelFinder.listInstallableFiles(dependency);
   }
 
   /// With new builds each time: what they remember is right for minutes, not for months.
   @Override
   public WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException {
-    try (DiskCacheStore _ = inUse()) {
-      boolean onlyRepository =
+    try (DiskCacheStore _ = openCacheLease()) {
+      boolean needsOnlyRepositoryCheck =
           policy.requiresRepository()
-              && wheel.repository().map(GitRepositoryCheckResult::isTemporary).orElse(true);
+              && wheel
+                  .repositoryResult()
+                  .map(GitRepositoryCheckResult::isTransientFailure)
+                  .orElse(true);
       WheelVerificationResult result =
-          verifier(servers)
-              .verify(
+          createVerifier(servers)
+              .verifyPublishedWheel(
                   WheelName.parse(wheel.filename()),
                   wheel.sha256(),
-                  wheel.result().isPresent() && !onlyRepository);
+                  wheel.result().isPresent() && !needsOnlyRepositoryCheck);
       synchronized (this) { // the pages of the folder list what is there
         new VerificationAttestationWriter(List.of(result), List.of(), service.store())
             .writeTo(
                 new AttestationFolder(
-                    evidence, AttestationSigningOptions.author(Optional.of(key))));
+                    attestationDirectory,
+                    AttestationSigningOptions.createAuthor(Optional.of(key))));
       }
       return result;
     } catch (AsamanException e) {
-      String why = ProblemFormatter.oneLine(e.problem());
-      shown.warn(wheel.filename() + " was not verified: " + why);
+      String reason = ProblemFormatter.oneLine(e.problem());
+      listener.warn(wheel.filename() + " was not verified: " + reason);
       throw e;
     }
   }
 
   /// What is used from now on stays in the store until this is closed.
-  private DiskCacheStore inUse() {
+  private DiskCacheStore openCacheLease() {
     return DiskCacheStore.open(service.store().root());
   }
 
-  private DistributionFile file(WheelVerificationRow wheel) {
-    return listed.index().listFiles(ProjectName.of(wheel.project())).stream()
-        .map(wheel::withHash)
+  private DistributionFile findFileInIndex(WheelVerificationRow wheel) {
+    return lookupSession.index().listFiles(ProjectName.of(wheel.project())).stream()
+        .map(wheel::addHashIfMissing)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
         .orElseThrow(() -> AsamanException.notFound(wheel.filename(), "in the index"));
   }
 
   @Override
-  public Path build(WheelVerificationRow source, Path folder) throws InterruptedException {
-    try (DiskCacheStore _ = inUse()) {
-      DistributionFile file = file(source);
-      Digest content =
-          listed.index().downloadPinned(ProjectName.of(source.project()), file, service.store());
-      Path sdist = folder.resolve(file.filename());
-      ExceptionTranslator.write(sdist, () -> service.store().materialize(content, sdist));
-      BuildInputOptions what = new BuildInputOptions();
-      what.sources = List.of(sdist);
+  public Path build(WheelVerificationRow sdistRow, Path directory) throws InterruptedException {
+    try (DiskCacheStore _ = openCacheLease()) {
+      DistributionFile file = findFileInIndex(sdistRow);
+      Digest sdistDigest =
+          lookupSession
+              .index()
+              .downloadPinned(ProjectName.of(sdistRow.project()), file, service.store());
+      Path sdist = directory.resolve(file.filename());
+      ExceptionTranslator.write(sdist, () -> service.store().materialize(sdistDigest, sdist));
+      BuildInputOptions inputOptions = new BuildInputOptions();
+      inputOptions.sdistFiles = List.of(sdist);
       BuildRequest request =
           options
-              .common
-              .request(
-                  what,
-                  folder.resolve("wheels"),
+              .commonOptions
+              .createRequest(
+                  inputOptions,
+                  directory.resolve("wheels"),
                   false,
                   OutputFolderLayout.WHEELS,
                   WheelRepairSettings.NONE,
                   servers)
-              .withPython(listed.python().executable())
+              .withPython(lookupSession.python().executable())
               .withDefaultCutoff(
                   ExcludeNewerCutoff.candidates(
-                          file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
+                          file.uploadTime(),
+                          Optional.empty(),
+                          lookupSession.python(),
+                          Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
         case PackageBuildOutcome.Published _ ->
             throw new IllegalStateException("only a source was asked for");
         case PackageBuildOutcome.Wheel wheel -> {
-          String subject = source.project() + " " + source.version();
-          shown.onEvent(
+          String subject = sdistRow.project() + " " + sdistRow.version();
+          listener.onEvent(
               new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
         }
-        case PackageBuildOutcome.Failed failed -> throw new AsamanException(failed.problem());
+        case PackageBuildOutcome.Failed failure -> throw new AsamanException(failure.problem());
       };
     }
   }
 
   @Override
-  public Optional<GitRepositoryCheckResult> compare(WheelVerificationRow source)
+  public Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdistRow)
       throws InterruptedException {
     if (!policy.requiresRepository()) {
       return Optional.empty();
     }
-    try (DiskCacheStore _ = inUse()) {
+    try (DiskCacheStore _ = openCacheLease()) {
       return Optional.of(
-          verifier(servers)
-              .compareSource(
-                  Release.parse(source.project() + "==" + source.version()), source.sha256()));
+          createVerifier(servers)
+              .compareSdistWithRepository(
+                  Release.parse(sdistRow.project() + "==" + sdistRow.version()),
+                  sdistRow.sha256()));
     }
   }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /// The options that say which packages of a lock file are built.
 final class PackageSelectionOptions {
-  @Mixin GroupAndExtraOptions selection = new GroupAndExtraOptions();
+  @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
 
   @Option(
       names = "--only-binary",
@@ -26,28 +26,31 @@ final class PackageSelectionOptions {
   List<String> onlyBinary = List.of();
 
   /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
-  Optional<DependencySelectionOptions> stored = Optional.empty();
+  Optional<DependencySelectionOptions> savedSelection = Optional.empty();
 
   /// The options, over the choice of a synced project.
-  DependencySelectionOptions of(List<Path> files) {
-    DependencySelectionOptions before =
-        stored.orElseGet(() ->
-            files.size() == 1
-                ? DependencySelectionOptions.readFor(files.getFirst())
+  DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
+    DependencySelectionOptions previousSelection =
+        savedSelection.orElseGet(() ->
+            dependencyFiles.size() == 1
+                ? DependencySelectionOptions.readFor(dependencyFiles.getFirst())
                 : DependencySelectionOptions.DEFAULT);
-    Set<OnlyBinaryOptionValue> published = new TreeSet<>();
-    for (String text : GroupAndExtraOptions.names(onlyBinary)) {
-      published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: "));
+    Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
+    for (String text : GroupAndExtraOptions.valuesAfterLastClear(onlyBinary)) {
+      onlyBinaryPackages.add(
+          ExceptionTranslator.parseArgument(() -> parseOnlyBinary(text), "--only-binary: "));
     }
-    if (!onlyBinary.contains(GroupAndExtraOptions.NONE)) {
-      published.addAll(before.onlyBinary());
+    if (!onlyBinary.contains(GroupAndExtraOptions.CLEAR_LIST_VALUE)) {
+      onlyBinaryPackages.addAll(previousSelection.onlyBinary());
     }
-    return before.with(selection.over(before.selection(), files), published);
+    return previousSelection.with(
+        selectionOptions.overrideSavedSelection(previousSelection.selection(), dependencyFiles),
+        onlyBinaryPackages);
   }
 
-  private static OnlyBinaryOptionValue parse(String text) {
-    OnlyBinaryOptionValue taken = OnlyBinaryOptionValue.parse(text);
-    Optional<LinuxTargetPlatform> _ = taken.platform().map(LinuxTargetPlatform::parse);
-    return taken;
+  private static OnlyBinaryOptionValue parseOnlyBinary(String text) {
+    OnlyBinaryOptionValue value = OnlyBinaryOptionValue.parse(text);
+    Optional<LinuxTargetPlatform> _ = value.platform().map(LinuxTargetPlatform::parse);
+    return value;
   }
 }

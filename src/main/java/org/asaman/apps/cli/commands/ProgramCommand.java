@@ -19,48 +19,51 @@ public abstract class ProgramCommand implements Callable<Integer> {
   public Console console = new Console(Map.of(), System.out, System.err);
 
   /// The command, as it is run from a console.
-  public CommandLine in(Console caller) {
-    console = caller;
+  public CommandLine createCommandLine(Console commandConsole) {
+    console = commandConsole;
     return new CommandLine(this);
   }
 
   /// Removes options that a command inherits, but has no use for.
-  static CommandLine without(CommandLine commandLine, String... options) {
+  static CommandLine removeOptions(CommandLine commandLine, String... optionNames) {
     CommandSpec command = commandLine.getCommandSpec();
-    for (String name : options) {
+    for (String name : optionNames) {
       command.remove(command.findOption(name));
     }
     return commandLine;
   }
 
   /// A file beside which the settings of the project are that this is about, if it is about one.
-  public Optional<Path> project() {
+  public Optional<Path> settingsLookupPath() {
     return Optional.empty();
   }
 
   /// The options that those settings give.
-  public List<String> defaults() {
-    return project()
+  public List<String> readDefaultArguments() {
+    return settingsLookupPath()
         .map(file -> UnixFileOwnership.readConfigBeside(file).forInput(file).options())
         .orElse(List.of());
   }
 
   /// What a command has the engine do.
-  public interface Work<T> {
-    T with(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
+  public interface BuildServiceTask<T> {
+    T run(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
   }
 
   /// Has the engine do something: progress is shown, and Ctrl-C ends it tidily.
-  public <T> T engine(CommonCommandOptions common, Work<T> work) throws InterruptedException {
-    common.checkUsage();
+  public <T> T runWithBuildService(CommonCommandOptions commonOptions, BuildServiceTask<T> task)
+      throws InterruptedException {
+    commonOptions.checkUsage();
     Map<String, String> environment = console.environment();
-    Path store = common.store(environment);
-    Path uv = Path.of(System.getProperty("asaman.uv", "uv"));
+    Path cacheDirectory = commonOptions.resolveCacheDirectory(environment);
+    Path uvExecutable = Path.of(System.getProperty("asaman.uv", "uv"));
     try (WheelBuildService service =
-            new WheelBuildService(store, AsamanVersion.text(), uv, environment);
+            new WheelBuildService(
+                cacheDirectory, AsamanVersion.nameAndVersion(), uvExecutable, environment);
         InterruptSignalHandler _ = new InterruptSignalHandler(console);
-        ProgressDisplay progress = ProgressDisplay.of(console, common.quiet, common.verbose)) {
-      return work.with(service, progress);
+        ProgressDisplay progress =
+            ProgressDisplay.create(console, commonOptions.quiet, commonOptions.verbose)) {
+      return task.run(service, progress);
     }
   }
 }

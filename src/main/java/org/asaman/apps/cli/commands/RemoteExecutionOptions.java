@@ -16,27 +16,27 @@ import picocli.CommandLine.Option;
 
 /// What the command line and the environment say of remote execution servers.
 final class RemoteExecutionOptions {
-  private static final String VARIABLE = "ASAMAN_REMOTE";
+  private static final String VARIABLE_PREFIX = "ASAMAN_REMOTE";
 
   @Option(
       names = "--remote",
       paramLabel = "ADDRESS",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description =
           "Build on a server of the Remote Execution API: grpc://HOST:PORT[/INSTANCE], or grpcs:// with TLS.")
-  List<String> addresses = List.of();
+  List<String> serverUrls = List.of();
 
   @Option(
       names = "--remote-cache",
       paramLabel = "ADDRESS",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description = "Build here, and share results with others over such a server.")
-  Optional<String> cache = Optional.empty();
+  Optional<String> cacheUrl = Optional.empty();
 
   @Option(
       names = "--remote-header",
       paramLabel = "NAME=VALUE",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description =
           "Send this with every call, such as authorization=Bearer .... Set ASAMAN_REMOTE_HEADER instead to hide it from other users.")
   List<String> headers = List.of();
@@ -44,90 +44,94 @@ final class RemoteExecutionOptions {
   @Option(
       names = "--remote-property",
       paramLabel = "NAME=VALUE",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description = "Choose workers by a platform property, such as OSFamily=linux.")
   List<String> properties = List.of();
 
   @Option(
       names = "--remote-ca",
       paramLabel = "FILE",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description = "Check the server's certificate against these authorities (PEM).")
-  Optional<Path> authorities = Optional.empty();
+  Optional<Path> caCertificatesFile = Optional.empty();
 
   @Option(
       names = "--remote-cert",
       paramLabel = "FILE",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description = "Present this certificate to the server (PEM).")
-  Optional<Path> certificate = Optional.empty();
+  Optional<Path> clientCertificateFile = Optional.empty();
 
   @Option(
       names = "--remote-key",
       paramLabel = "FILE",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description = "The private key of your certificate (PEM).")
-  Optional<Path> key = Optional.empty();
+  Optional<Path> clientKeyFile = Optional.empty();
 
   @Option(
       names = "--remote-jobs",
       paramLabel = "N",
-      order = CommandHelpFormatter.SERVER,
+      order = CommandHelpFormatter.SERVER_SECTION,
       description =
           "Send up to N builds to the server at once (default: "
               + RemoteServerOptions.DEFAULT_JOBS
               + ").")
   Optional<Integer> jobs = Optional.empty();
 
-  RemoteServerOptions choice(Map<String, String> environment) {
+  RemoteServerOptions toServerOptions(Map<String, String> environment) {
     return new RemoteServerOptions(
-        addresses,
-        cache,
+        serverUrls,
+        cacheUrl,
         new RemoteExecutionConfig(
             RemoteExecutionConfig.NONE.origin(),
             Optional.empty(),
             Optional.empty(),
-            pairs("--remote-header", headers),
-            pairs("--remote-property", properties),
-            authorities,
-            certificate,
-            key,
-            jobs.stream().mapToLong(number -> number).findFirst()),
-        variables(environment));
+            parseNameValuePairs("--remote-header", headers),
+            parseNameValuePairs("--remote-property", properties),
+            caCertificatesFile,
+            clientCertificateFile,
+            clientKeyFile,
+            jobs.stream().mapToLong(jobCount -> jobCount).findFirst()),
+        readEnvironmentConfig(environment));
   }
 
   /// What the environment says; several pairs are lines of one variable.
-  private static RemoteExecutionConfig variables(Map<String, String> environment) {
-    Function<String, Optional<String>> variable =
-        name -> Optional.ofNullable(environment.get(VARIABLE + name)).filter(v -> !v.isEmpty());
-    Function<String, SortedMap<String, String>> lines =
-        name ->
-            pairs(
-                VARIABLE + name,
-                variable.apply(name).stream()
+  private static RemoteExecutionConfig readEnvironmentConfig(Map<String, String> environment) {
+    Function<String, Optional<String>> readVariable =
+        suffix ->
+            Optional.ofNullable(environment.get(VARIABLE_PREFIX + suffix))
+                .filter(value -> !value.isEmpty());
+    Function<String, SortedMap<String, String>> readPairs =
+        suffix ->
+            parseNameValuePairs(
+                VARIABLE_PREFIX + suffix,
+                readVariable.apply(suffix).stream()
                     .flatMap(String::lines)
                     .filter(line -> !line.isBlank())
                     .toList());
-    Optional<String> number = variable.apply("_JOBS");
-    throwUsageIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number");
+    Optional<String> jobCountText = readVariable.apply("_JOBS");
+    throwUsageIf(
+        !jobCountText.orElse("0").matches("[0-9]{1,9}"), VARIABLE_PREFIX + "_JOBS is not a number");
     return new RemoteExecutionConfig(
         "the environment",
-        variable.apply(""),
-        variable.apply("_CACHE"),
-        lines.apply("_HEADER"),
-        lines.apply("_PROPERTY"),
-        variable.apply("_CA").map(Path::of),
-        variable.apply("_CERT").map(Path::of),
-        variable.apply("_KEY").map(Path::of),
-        number.stream().mapToLong(Long::parseLong).findFirst());
+        readVariable.apply(""),
+        readVariable.apply("_CACHE"),
+        readPairs.apply("_HEADER"),
+        readPairs.apply("_PROPERTY"),
+        readVariable.apply("_CA").map(Path::of),
+        readVariable.apply("_CERT").map(Path::of),
+        readVariable.apply("_KEY").map(Path::of),
+        jobCountText.stream().mapToLong(Long::parseLong).findFirst());
   }
 
-  private static SortedMap<String, String> pairs(String what, List<String> texts) {
+  private static SortedMap<String, String> parseNameValuePairs(
+      String settingName, List<String> assignments) {
     SortedMap<String, String> pairs = new TreeMap<>();
-    for (String text : texts) {
-      int equals = text.indexOf('=');
-      throwUsageIf(equals < 1, what + " holds no NAME=VALUE"); // it may be a secret
-      pairs.put(text.substring(0, equals), text.substring(equals + 1));
+    for (String assignment : assignments) {
+      int equalsIndex = assignment.indexOf('=');
+      throwUsageIf(equalsIndex < 1, settingName + " holds no NAME=VALUE"); // it may be a secret
+      pairs.put(assignment.substring(0, equalsIndex), assignment.substring(equalsIndex + 1));
     }
     return pairs;
   }

@@ -41,13 +41,13 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:it is written", "1:a lock is out of date, or a wheel is missing"},
     footer = "asaman sbom --no-dev -o sbom.cdx.json")
 public final class SbomCommand extends ProgramCommand {
-  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
+  @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "Write it here (default: standard output).")
-  Optional<Path> output = Optional.empty();
+  Optional<Path> outputFile = Optional.empty();
 
   @Option(names = "--no-dev", description = "Leave out the group dev.")
   boolean noDev;
@@ -65,14 +65,15 @@ public final class SbomCommand extends ProgramCommand {
       description = "Fetch missing wheels from here, as asaman sync does.")
   List<String> wheelhouses = List.of();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  private final Supplier<ProjectLayout> project = new Lazy<>(() -> named.layout());
+  private final Supplier<ProjectLayout> projectLayout =
+      new Lazy<>(() -> inputFileOption.resolveProjectLayout());
 
   @Override
-  public CommandLine in(Console caller) {
-    return without(
-        super.in(caller),
+  public CommandLine createCommandLine(Console commandConsole) {
+    return removeOptions(
+        super.createCommandLine(commandConsole),
         "--source-date-epoch",
         "--jobs",
         "--exclude-newer",
@@ -84,9 +85,9 @@ public final class SbomCommand extends ProgramCommand {
 
   /// The settings `output` and `python` are about the builds, and mean something else here.
   @Override
-  public List<String> defaults() {
-    return project.get().settings().options().stream()
-        .filter(word -> !word.startsWith("--output=") && !word.startsWith("--python="))
+  public List<String> readDefaultArguments() {
+    return projectLayout.get().settings().options().stream()
+        .filter(argument -> !argument.startsWith("--output=") && !argument.startsWith("--python="))
         .toList();
   }
 
@@ -94,12 +95,12 @@ public final class SbomCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
 
     List<String> pythons =
-        common.pythons.stream()
+        commonOptions.pythons.stream()
             .map(name -> PythonVersionName.parseMinorVersion(name).orElse(name))
             .toList();
-    CycloneDxSbomGenerator bill =
-        engine(
-            common,
+    CycloneDxSbomGenerator sbom =
+        runWithBuildService(
+            commonOptions,
             (service, progress) ->
                 new ProjectSbom(
                         service,
@@ -107,33 +108,34 @@ public final class SbomCommand extends ProgramCommand {
                         noDev ? PackageInstallFilter.WITHOUT_DEV : PackageInstallFilter.ALL,
                         pythons,
                         platforms)
-                    .describe(request(project.get())));
-    String text = bill.text(AsamanVersion.number(), Optional.empty());
-    output.ifPresentOrElse(file -> OutputFormat.write(file, text), () -> console.lines(text));
-    if (!common.quiet) {
-      note(
-          "scanners cannot match these libraries, which have no CPE: ", bill.librariesWithoutCpe());
-      note(
+                    .describe(createSyncRequest(projectLayout.get())));
+    String text = sbom.toJson(AsamanVersion.versionNumber(), Optional.empty());
+    outputFile.ifPresentOrElse(
+        file -> OutputFormat.write(file, text), () -> console.printLines(text));
+    if (!commonOptions.quiet) {
+      printNoteIfAny(
+          "scanners cannot match these libraries, which have no CPE: ", sbom.librariesWithoutCpe());
+      printNoteIfAny(
           "these wheels may hide code that their builds linked statically: ",
-          bill.wheelsWithMachineCode().stream().map(SbomPythonPackage::name).distinct().toList());
+          sbom.wheelsWithMachineCode().stream().map(SbomPythonPackage::name).distinct().toList());
     }
     return ExitCode.OK;
   }
 
-  private void note(String start, List<String> names) {
+  private void printNoteIfAny(String prefix, List<String> names) {
     if (!names.isEmpty()) {
-      console.note(Message.of(start + String.join(", ", names)));
+      console.printMessage(Message.of(prefix + String.join(", ", names)));
     }
   }
 
-  private SyncRequest request(ProjectLayout layout) {
-    BuildInputOptions sources = new BuildInputOptions();
-    sources.requirements = List.of(layout.input());
-    sources.packages.stored = Optional.of(layout.storedChoice());
-    BuildRequest build =
-        common
-            .request(
-                sources,
+  private SyncRequest createSyncRequest(ProjectLayout layout) {
+    BuildInputOptions inputOptions = new BuildInputOptions();
+    inputOptions.requirementsFiles = List.of(layout.input());
+    inputOptions.packageOptions.savedSelection = Optional.of(layout.storedChoice());
+    BuildRequest buildRequest =
+        commonOptions
+            .createRequest(
+                inputOptions,
                 layout.output(),
                 false,
                 OutputFolderLayout.WHEELS,
@@ -142,12 +144,13 @@ public final class SbomCommand extends ProgramCommand {
             .withPythons(List.of());
     return new SyncRequest(
         layout,
-        build.withRequirementsAndSettings(
-            build.requirements(), build.settings().withConfig(layout.settings())),
+        buildRequest.withRequirementsAndSettings(
+            buildRequest.requirements(), buildRequest.settings().withConfig(layout.settings())),
         LockUpdateOptions.DEFAULT,
         BuildLockOptions.DEFAULT,
         SyncRequest.Mode.DESCRIBE,
         Optional.empty(),
-        new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));
+        new WheelSources(
+            wheelhouses.stream().map(SyncCommand::parseWheelhouseUrl).toList(), false));
   }
 }

@@ -47,7 +47,7 @@ public final class ServeCommand extends ProgramCommand {
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
       description = "Verify what this requirements or lock file lists first.")
-  List<Path> requirements = List.of();
+  List<Path> requirementsFiles = List.of();
 
   @Option(
       names = "--host",
@@ -74,7 +74,7 @@ public final class ServeCommand extends ProgramCommand {
   @Option(
       names = "--repository",
       description = "Count a wheel as proven only if its release also agrees with its repository.")
-  boolean repository;
+  boolean requireRepositoryMatch;
 
   @Option(
       names = "--data",
@@ -82,7 +82,7 @@ public final class ServeCommand extends ProgramCommand {
       description =
           "Keep the results, the key and the signed results here (default: $XDG_DATA_HOME/asaman or"
               + " ~/.local/share/asaman).")
-  Optional<Path> data = Optional.empty();
+  Optional<Path> dataDirectory = Optional.empty();
 
   @Option(
       names = "--database",
@@ -90,151 +90,158 @@ public final class ServeCommand extends ProgramCommand {
       description =
           "Keep the results in a PostgreSQL database, which several servers can share:"
               + " jdbc:postgresql://HOST/NAME?user=USER.")
-  Optional<String> database = Optional.empty();
+  Optional<String> databaseUrl = Optional.empty();
 
   @Option(
       names = "--sign",
       paramLabel = "KEY",
       description = "Sign the results with this key (default: one that is made for this server).")
-  Optional<Path> sign = Optional.empty();
+  Optional<Path> signingKeyFile = Optional.empty();
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       description = "Answer over https with this certificate (PEM).")
-  Optional<Path> certificate = Optional.empty();
+  Optional<Path> tlsCertificateFile = Optional.empty();
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
       description = "The private key of the certificate, if it is in another file (PEM).")
-  Optional<Path> certificateKey = Optional.empty();
+  Optional<Path> tlsKeyFile = Optional.empty();
 
   @Option(
       names = "--log",
       paramLabel = "FILE",
       description =
           "Add a line of JSON to this file for each request and result; - is standard output.")
-  Optional<String> log = Optional.empty();
+  Optional<String> logDestination = Optional.empty();
 
   @Option(
       names = "--new-token",
       description =
           "Print a token that lets programs change the queue, and end. Tokens from before become"
               + " invalid.")
-  boolean newToken;
+  boolean generateToken;
 
-  @Mixin VerifyMachineCodeOption machineCode = new VerifyMachineCodeOption();
-  @Mixin AllGroupsAndExtrasOptions scope = new AllGroupsAndExtrasOptions();
+  @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
+  @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
-  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
+  @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public CommandLine in(Console caller) {
-    return VerifyCommand.forHostedWheels(super.in(caller));
+  public CommandLine createCommandLine(Console commandConsole) {
+    return VerifyCommand.adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
   }
 
   @Override
-  public Optional<Path> project() {
-    return Optional.of(settings());
+  public Optional<Path> settingsLookupPath() {
+    return Optional.of(primaryInputFile());
   }
 
   /// The file beside which the settings are.
-  Path settings() {
-    return requirements.isEmpty() ? Path.of("pyproject.toml") : requirements.getFirst();
+  Path primaryInputFile() {
+    return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    requirements = PipedInputBuffer.captureAll(requirements, System.in);
+    requirementsFiles = PipedInputBuffer.captureAll(requirementsFiles, System.in);
     throwUsageIf(
         port < 0 || port > 65_535,
         "--port " + port + " is no port",
         Hint.of("use one up to 65535"));
     throwUsageIf(
-        certificateKey.isPresent() && certificate.isEmpty(),
+        tlsKeyFile.isPresent() && tlsCertificateFile.isEmpty(),
         "--tls-key is without --tls-cert",
         Hint.of("name both"));
     throwUsageIf(
-        database.filter(url -> !url.startsWith("jdbc:postgresql:")).isPresent(),
+        databaseUrl.filter(url -> !url.startsWith("jdbc:postgresql:")).isPresent(),
         "--database is no address of a PostgreSQL database",
         Hint.of("write jdbc:postgresql://HOST/NAME?user=USER"));
-    Path folder = folder();
-    String place = database.orElseGet(() -> folder.resolve("asaman.db").toString());
-    if (newToken) {
+    Path directory = createDataDirectory();
+    String databaseLocation =
+        databaseUrl.orElseGet(() -> directory.resolve("asaman.db").toString());
+    if (generateToken) {
       byte[] secret = new byte[32];
       new SecureRandom().nextBytes(secret);
       String token = HexFormat.of().formatHex(secret);
-      try (WheelVerificationDatabase wheels = WheelVerificationDatabase.open(place)) {
-        wheels.setToken(Digest.ofUtf8(token).hash());
+      try (WheelVerificationDatabase database = WheelVerificationDatabase.open(databaseLocation)) {
+        database.setTokenHash(Digest.ofUtf8(token).hash());
       }
-      console.line(token);
+      console.printLine(token);
       return ExitCode.OK;
     }
-    SigningKey key = key(folder.resolve("key.pem"));
-    return engine(
-        common,
+    SigningKey key = readOrCreateSigningKey(directory.resolve("key.pem"));
+    return runWithBuildService(
+        commonOptions,
         (service, progress) -> {
-          try (WheelVerificationDatabase wheels =
-              WheelVerificationDatabase.open(place, machineCode.enabled)) {
+          try (WheelVerificationDatabase database =
+              WheelVerificationDatabase.open(databaseLocation, machineCodeOption.enabled)) {
             new PackageIndexServerRunner(
-                    this, wheels, folder.resolve("evidence"), key, service, progress)
+                    this, database, directory.resolve("evidence"), key, service, progress)
                 .serve();
             return ExitCode.OK;
           }
         });
   }
 
-  private Path folder() {
-    Path folder = data.orElseGet(() -> CommonCommandOptions.usualData(console.environment()));
+  private Path createDataDirectory() {
+    Path directory =
+        dataDirectory.orElseGet(
+            () -> CommonCommandOptions.defaultDataDirectory(console.environment()));
     try {
-      Path made = Files.createDirectories(folder);
-      UnixFileOwnership.requireTrusted(made, made.resolveSibling(""));
-      return made;
+      Path createdDirectory = Files.createDirectories(directory);
+      UnixFileOwnership.requireTrusted(createdDirectory, createdDirectory.resolveSibling(""));
+      return createdDirectory;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          folder, "cannot be made", e, Hint.of("name another folder with --data"));
+          directory, "cannot be made", e, Hint.of("name another folder with --data"));
     }
   }
 
-  private SigningKey key(Path usual) {
-    Path file = sign.orElse(usual);
-    if (sign.isEmpty() && Files.notExists(usual)) {
-      KeyCommand.write(usual, SigningKey.generate(), new char[0]);
+  private SigningKey readOrCreateSigningKey(Path defaultKeyFile) {
+    Path file = signingKeyFile.orElse(defaultKeyFile);
+    if (signingKeyFile.isEmpty() && Files.notExists(defaultKeyFile)) {
+      KeyCommand.writePrivateKey(defaultKeyFile, SigningKey.generate(), new char[0]);
     }
-    return SigningKey.read(file, () -> KeyCommand.passphrase(console, file));
+    return SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file));
   }
 
   /// Where the lines of `--log` go.
-  final class Log implements Consumer<String>, AutoCloseable {
-    private final Optional<PrintWriter> file =
-        log.filter(name -> !name.equals("-")).map(name -> open(Path.of(name)));
+  final class JsonLogWriter implements Consumer<String>, AutoCloseable {
+    private final Optional<PrintWriter> fileWriter =
+        logDestination.filter(name -> !name.equals("-")).map(name -> openForAppend(Path.of(name)));
 
-    private static PrintWriter open(Path name) {
+    private static PrintWriter openForAppend(Path logFile) {
       try {
         return new PrintWriter(
             Files.newBufferedWriter(
-                name, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                logFile,
+                StandardCharsets.UTF_8,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND),
             true);
       } catch (IOException e) {
-        throw AsamanException.badFile(name, "cannot be written", e, Hint.of("name another --log"));
+        throw AsamanException.badFile(
+            logFile, "cannot be written", e, Hint.of("name another --log"));
       }
     }
 
     @Override
     public void accept(String line) {
-      if (file.isPresent()) {
-        file.get().println(line);
-      } else if (log.isPresent()) {
-        console.line(line);
+      if (fileWriter.isPresent()) {
+        fileWriter.get().println(line);
+      } else if (logDestination.isPresent()) {
+        console.printLine(line);
       }
     }
 
     @Override
     public void close() {
-      file.ifPresent(PrintWriter::close);
+      fileWriter.ifPresent(PrintWriter::close);
     }
   }
 }

@@ -20,63 +20,70 @@ final class SingleRequirementsFileOption {
   @Parameters(
       paramLabel = "FILE",
       description = "The requirements or lock file (default: the one in this folder).")
-  List<Path> files = List.of();
+  List<Path> positionalFiles = List.of();
 
   @Option(
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
       hidden = true)
-  List<Path> more = List.of();
+  List<Path> optionFiles = List.of();
 
-  private List<Path> all() {
-    return Stream.of(files, more).flatMap(List::stream).toList();
+  private List<Path> allFiles() {
+    return Stream.of(positionalFiles, optionFiles).flatMap(List::stream).toList();
   }
 
   boolean isEmpty() {
-    return all().isEmpty();
+    return allFiles().isEmpty();
   }
 
   /// Where the settings are that count for this.
-  Path first() {
+  Path settingsLookupPath() {
     return isEmpty()
-        ? usual().orElse(Path.of("pyproject.toml"))
-        : project().map(folder -> folder.resolve("pyproject.toml")).orElse(all().getFirst());
+        ? findDefaultFile().orElse(Path.of("pyproject.toml"))
+        : findProjectDirectory()
+            .map(directory -> directory.resolve("pyproject.toml"))
+            .orElse(allFiles().getFirst());
   }
 
-  Path file() {
-    throwUsageIf(all().size() > 1, "this takes one requirements file", Hint.of("name one of them"));
-    return all().stream()
+  Path resolveFile() {
+    throwUsageIf(
+        allFiles().size() > 1, "this takes one requirements file", Hint.of("name one of them"));
+    return allFiles().stream()
         .findFirst()
-        .or(SingleRequirementsFileOption::usual)
+        .or(SingleRequirementsFileOption::findDefaultFile)
         .orElseThrow(() ->
             AsamanException.usage(
                 "this folder has no requirements or lock file", Hint.of("name one")));
   }
 
   /// The project that is named instead of a file, or this one if it has no such file.
-  public Optional<Path> project() {
+  public Optional<Path> findProjectDirectory() {
     if (isEmpty()) {
-      return usual().isPresent() ? Optional.empty() : BuildInputOptions.project(Path.of("."));
+      return findDefaultFile().isPresent()
+          ? Optional.empty()
+          : BuildInputOptions.findProjectDirectory(Path.of("."));
     }
-    return all().size() == 1 ? BuildInputOptions.project(all().getFirst()) : Optional.empty();
+    return allFiles().size() == 1
+        ? BuildInputOptions.findProjectDirectory(allFiles().getFirst())
+        : Optional.empty();
   }
 
   /// The file of the current folder.
-  private static Optional<Path> usual() {
-    return BuildInputOptions.preferredInput()
+  private static Optional<Path> findDefaultFile() {
+    return BuildInputOptions.findDefaultDependencyFile()
         .or(() -> DependencyFileFinder.findLowPriorityLock(Path.of("")));
   }
 
   /// The project of this file or folder, or else of the current folder.
-  ProjectLayout layout() {
-    Path given = isEmpty() ? Path.of("") : file().normalize();
-    if (Files.isDirectory(given)) {
-      return ProjectFinder.find(given);
+  ProjectLayout resolveProjectLayout() {
+    Path path = isEmpty() ? Path.of("") : resolveFile().normalize();
+    if (Files.isDirectory(path)) {
+      return ProjectFinder.find(path);
     }
     throwUsageIf(
-        !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
-        "'" + given + "' is no lock or requirements file",
+        !Files.isRegularFile(path) || path.endsWith("pyproject.toml"),
+        "'" + path + "' is no lock or requirements file",
         Hint.of("name one"));
-    return ProjectLayout.of(given);
+    return ProjectLayout.of(path);
   }
 }

@@ -8,19 +8,19 @@ import picocli.CommandLine.TypeConversionException;
 /// Reads `--sde`: seconds since 1970, an ISO date (its beginning in UTC), or an ISO date and time
 /// with its offset.
 public final class SourceDateEpochConverter implements ITypeConverter<Long> {
-  private static final long LATEST =
+  private static final long MAX_EPOCH_SECONDS =
       ExcludeNewerCutoff.parse("2107-12-31").instant().getEpochSecond();
 
   @Override
   public Long convert(String text) {
-    long seconds = seconds(text);
-    if (seconds < 0 || seconds > LATEST) {
+    long seconds = parseEpochSeconds(text);
+    if (seconds < 0 || seconds > MAX_EPOCH_SECONDS) {
       throw new TypeConversionException("'" + text + "' is not between 1970 and 2107");
     }
     return seconds;
   }
 
-  private static long seconds(String text) {
+  private static long parseEpochSeconds(String text) {
     try {
       return BuildSettings.parseEpoch(text);
     } catch (IllegalArgumentException _) {

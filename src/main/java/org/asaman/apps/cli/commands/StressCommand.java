@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:all are reproducible", "1:something is not, or was not built"},
     footer = {"asaman stress .", "asaman stress requirements.txt --html report.html"})
 public final class StressCommand extends ProgramCommand {
-  @Mixin BuildInputOptions what = new BuildInputOptions();
+  @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
 
   @Option(
       names = "--vary",
@@ -54,97 +54,112 @@ public final class StressCommand extends ProgramCommand {
           "Change only these: clock, cpu-count, jobs, kernel, caller (who starts the build), or nothing. With --without-asaman also:"
               + " path, home, user, hostname, umask, locale, timezone, hash-seed, file-order, mtimes,"
               + " terminal, environment.")
-  List<String> vary = List.of();
+  List<String> variationNames = List.of();
 
   @Option(
       names = {"--without-asaman", "--naked"},
       description =
           "Also show what would change the wheel without asaman (the default for project folders"
               + " without asaman.backend).")
-  boolean naked;
+  boolean testWithoutAsaman;
 
   @Option(
       names = "--fresh",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Ignore earlier results and rebuild everything.")
-  boolean fresh;
+  boolean ignoreCachedResults;
 
-  @Mixin ReportFileWriter files = new ReportFileWriter();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
-  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
+  @Mixin AttestationSigningOptions signingOptions = new AttestationSigningOptions();
 
-  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
+  @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
+  @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public List<String> defaults() {
-    return what.defaults(true);
+  public List<String> readDefaultArguments() {
+    return inputOptions.readDefaultArguments(true);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    files.prepare(console);
-    what.resolve(true);
-    boolean here = common.sandbox != SandboxKind.NONE && remote.addresses.isEmpty();
-    naked |=
-        here && vary.isEmpty() && !what.projects.stream().allMatch(StressCommand::isBuiltByAsaman);
-    repair.checkUsage(false);
+    reportWriter.prepare(console);
+    inputOptions.resolveTargets(true);
+    boolean usesLocalSandbox =
+        commonOptions.sandbox != SandboxKind.NONE && remoteOptions.serverUrls.isEmpty();
+    testWithoutAsaman |=
+        usesLocalSandbox
+            && variationNames.isEmpty()
+            && !inputOptions.projectDirectories.stream().allMatch(StressCommand::usesAsamanBackend);
+    repairOptions.checkUsage(false);
     throwUsageIf(
-        naked && common.sandbox == SandboxKind.NONE,
+        testWithoutAsaman && commonOptions.sandbox == SandboxKind.NONE,
         "--without-asaman needs a sandbox",
         Hint.of("leave out --sandbox none"));
     throwUsageIf(
-        !remote.addresses.isEmpty() && (naked || !vary.isEmpty()),
+        !remoteOptions.serverUrls.isEmpty() && (testWithoutAsaman || !variationNames.isEmpty()),
         "--vary and --without-asaman are for rebuilds here",
         Hint.of("leave out these or --remote"));
-    BuildRequest request = request();
-    ReproducibilityCheckRunner stress =
+    BuildRequest request = createRequest();
+    ReproducibilityCheckRunner checkRunner =
         new ReproducibilityCheckRunner(
-            variations(), naked, fresh ? CachePolicy.REFRESH : CachePolicy.USE);
-    Optional<SigningKey> key = evidence.key(console);
+            parseVariations(),
+            testWithoutAsaman,
+            ignoreCachedResults ? CachePolicy.REFRESH : CachePolicy.USE);
+    Optional<SigningKey> key = signingOptions.readKey(console);
     List<WheelReproducibilityResult> verdicts =
-        engine(
-            common,
+        runWithBuildService(
+            commonOptions,
             (service, progress) -> {
-              List<WheelReproducibilityResult> all = stress.run(service, request, false, progress);
+              List<WheelReproducibilityResult> results =
+                  checkRunner.run(service, request, false, progress);
               key.ifPresent(_ ->
-                  sign(
-                      all,
+                  signReproducibleWheels(
+                      results,
                       new AttestationFolder(
-                          evidence.folder(), AttestationSigningOptions.author(key)),
+                          signingOptions.resolveDirectory(),
+                          AttestationSigningOptions.createAuthor(key)),
                       service.store()));
-              return all;
+              return results;
             });
-    return new ReproducibilityReportPrinter(console, common.quiet, files, what.projects)
-        .of(verdicts);
+    return new ReproducibilityReportPrinter(
+            console, commonOptions.quiet, reportWriter, inputOptions.projectDirectories)
+        .printResults(verdicts);
   }
 
   /// A project is built as `asaman build --release` builds it, so the verdicts are about the files
   /// that get uploaded.
-  private BuildRequest request() {
-    RemoteServerOptions servers = remote.choice(console.environment());
-    return what.isOneProject() && !what.noIsolation
-        ? common.request(
-            what, what.releaseFolder(), false, OutputFolderLayout.RELEASE, repair.repair(), servers)
-        : common.request(what, repair.repair(), servers);
+  private BuildRequest createRequest() {
+    RemoteServerOptions servers = remoteOptions.toServerOptions(console.environment());
+    return inputOptions.isSingleProject() && !inputOptions.noIsolation
+        ? commonOptions.createRequest(
+            inputOptions,
+            inputOptions.defaultReleaseDirectory(),
+            false,
+            OutputFolderLayout.RELEASE,
+            repairOptions.toSettings(),
+            servers)
+        : commonOptions.createRequest(inputOptions, repairOptions.toSettings(), servers);
   }
 
-  private static void sign(
-      List<WheelReproducibilityResult> verdicts, AttestationFolder folder, DiskCacheStore store) {
+  private static void signReproducibleWheels(
+      List<WheelReproducibilityResult> verdicts,
+      AttestationFolder attestationDirectory,
+      DiskCacheStore store) {
     verdicts.stream()
         .filter(WheelReproducibilityResult::isReproducible)
-        .flatMap(verdict -> verdict.record().stream())
+        .flatMap(verdict -> verdict.buildRecord().stream())
         .forEach(record ->
-            folder.add(
+            attestationDirectory.addBuildProvenance(
                 record,
                 store.verifiedPath(new Digest(record.wheel().sha256(), record.wheel().size()))));
   }
 
   /// Whether everybody gets the same wheel of a project, by `asaman.backend`.
-  private static boolean isBuiltByAsaman(Path project) {
+  private static boolean usesAsamanBackend(Path project) {
     Path file = project.resolve("pyproject.toml");
     return Files.isRegularFile(file)
         && TomlTableReader.read(file, 1L << 20)
@@ -154,23 +169,24 @@ public final class StressCommand extends ProgramCommand {
             .isPresent();
   }
 
-  private Set<BuildConditionVariation> variations() {
-    return vary.isEmpty()
+  private Set<BuildConditionVariation> parseVariations() {
+    return variationNames.isEmpty()
         ? BuildConditionVariation.ALL
-        : vary.stream()
+        : variationNames.stream()
             .filter(name -> !name.equals("nothing"))
-            .map(this::variation)
+            .map(this::parseVariation)
             .collect(Collectors.toCollection(() -> EnumSet.noneOf(BuildConditionVariation.class)));
   }
 
-  private BuildConditionVariation variation(String name) {
+  private BuildConditionVariation parseVariation(String name) {
     BuildConditionVariation variation =
-        BuildConditionVariation.named(name)
+        BuildConditionVariation.findByName(name)
             .orElseThrow(() ->
                 AsamanException.usage(
                     "--vary " + name + " is unknown", Hint.of("see asaman stress --help")));
     throwUsageIf(
-        !naked && !BuildConditionVariation.DECIDING.contains(variation),
+        !testWithoutAsaman
+            && !BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY.contains(variation),
         "--vary " + name + " changes what asaman always sets to one value",
         Hint.of("add --without-asaman"));
     return variation;

@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
 public final class SyncCommand extends ProgramCommand {
   @Spec CommandSpec spec = CommandSpec.create();
 
-  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
+  @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
       names = "--locked",
@@ -73,7 +73,7 @@ public final class SyncCommand extends ProgramCommand {
       names = "--fix",
       description =
           "Try asaman's advice on the packages that fail, and write the settings that help.")
-  boolean fix;
+  boolean applySuggestedFixes;
 
   @Option(
       names = "--wheels-from",
@@ -96,13 +96,13 @@ public final class SyncCommand extends ProgramCommand {
   @Option(
       names = "--no-install-project",
       description = "Install the dependencies, and not the project itself.")
-  boolean noProject;
+  boolean noInstallProject;
 
   @Option(
       names = "--package",
       paramLabel = "NAME",
       description = "Install only this member of a uv workspace. May be repeated.")
-  List<String> members = List.of();
+  List<String> workspaceMembers = List.of();
 
   @Option(
       names = "--dry-run",
@@ -110,63 +110,66 @@ public final class SyncCommand extends ProgramCommand {
           "Show what would change, and change nothing. With --upgrade, it resolves the new pins.")
   boolean dryRun;
 
-  @Mixin UpgradePackagesOption upgrade = new UpgradePackagesOption();
+  @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description = "Keep the wheels here (default: wheels in the project's root).")
-  Optional<Path> output = Optional.empty();
+  Optional<Path> outputDirectory = Optional.empty();
 
   @Option(
       names = "--build-deps",
       paramLabel = "FROM",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
-  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
-  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
-  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
-  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
+  @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
+  @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
+  @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
+  @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
-  private final Supplier<ProjectLayout> project = new Lazy<>(this::find);
+  private final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
   /// The output folder comes from [ProjectLayout#output].
   @Override
-  public List<String> defaults() {
-    return project.get().settings().options().stream()
-        .filter(word -> !word.startsWith("--output="))
+  public List<String> readDefaultArguments() {
+    return projectLayout.get().settings().options().stream()
+        .filter(argument -> !argument.startsWith("--output="))
         .toList();
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    upgrade.moveFilesTo(named);
-    repair.checkUsage(false);
+    upgradeOption.moveFileArgumentsTo(inputFileOption);
+    repairOptions.checkUsage(false);
     throwUsageIf(
-        locked && !upgrade.names.isEmpty(),
+        locked && !upgradeOption.packageNames.isEmpty(),
         "--locked and --upgrade cannot be combined",
         Hint.of("use one"));
-    throwUsageIf(locked && fix, "--locked and --fix cannot be combined", Hint.of("use one"));
     throwUsageIf(
-        noBuild && (fix || !upgrade.names.isEmpty()),
+        locked && applySuggestedFixes, "--locked and --fix cannot be combined", Hint.of("use one"));
+    throwUsageIf(
+        noBuild && (applySuggestedFixes || !upgradeOption.packageNames.isEmpty()),
         "--no-build cannot be combined with --fix or --upgrade",
         Hint.of("leave it out"));
     throwUsageIf(
-        noInstall && !part().equals(PackageInstallFilter.ALL),
+        noInstall && !createInstallFilter().equals(PackageInstallFilter.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         Hint.of("leave them out, or --no-install"));
     if (dryRun) {
-      SyncChangeFormatter.of(
-              this.<SyncPreview>engine(
-                  common,
+      SyncChangeFormatter.formatDryRun(
+              this.<SyncPreview>runWithBuildService(
+                  commonOptions,
                   (service, progress) ->
                       SyncPreview.of(
-                          request(project.get()), service, event -> show(event, progress))))
-          .forEach(console::line);
+                          createSyncRequest(projectLayout.get()),
+                          service,
+                          event -> showProgressEvent(event, progress))))
+          .forEach(console::printLine);
       return ExitCode.OK;
     }
     List<SyncChange> changes = new ArrayList<>();
@@ -174,97 +177,104 @@ public final class SyncCommand extends ProgramCommand {
     boolean finished = false;
     try {
       report =
-          engine(
-              common,
+          runWithBuildService(
+              commonOptions,
               (service, progress) ->
                   new Sync(
                           service,
-                          event -> show(event, progress),
+                          event -> showProgressEvent(event, progress),
                           changes::add,
-                          common.quiet,
-                          this::request,
-                          commandLine())
+                          commonOptions.quiet,
+                          this::createSyncRequest,
+                          redactedCommandLine())
                       .run(
-                          project.get(),
+                          projectLayout.get(),
                           List.of(
-                              spec.commandLine().getParseResult().originalArgs(), common.asOf)));
+                              spec.commandLine().getParseResult().originalArgs(),
+                              commonOptions.excludeNewer)));
       finished = true;
     } finally {
-      if (!common.quiet) {
-        SyncChangeFormatter.of(changes, finished).forEach(console::sentence);
+      if (!commonOptions.quiet) {
+        SyncChangeFormatter.formatChanges(changes, finished).forEach(console::printWrapped);
       }
     }
-    if (!common.quiet) {
-      console.sentence(SyncReportFormatter.format(report));
+    if (!commonOptions.quiet) {
+      console.printWrapped(SyncReportFormatter.format(report));
       for (SyncChange change : changes) {
-        if (change instanceof SyncChange.ToCommit files) {
-          console.sentence(SyncChangeFormatter.of(files));
-          SyncChangeFormatter.ignoredFilesWarning(files).ifPresent(console::warning);
+        if (change instanceof SyncChange.ToCommit filesToCommit) {
+          console.printWrapped(SyncChangeFormatter.formatCommitReminder(filesToCommit));
+          SyncChangeFormatter.ignoredFilesWarning(filesToCommit).ifPresent(console::warning);
         }
       }
     }
     return ExitCode.OK;
   }
 
-  private PackageInstallFilter part() {
+  private PackageInstallFilter createInstallFilter() {
     return PackageInstallFilter.of(
-        noDev, noProject, Set.copyOf(CommonCommandOptions.projects(members)));
+        noDev,
+        noInstallProject,
+        Set.copyOf(CommonCommandOptions.parseProjectNames(workspaceMembers)));
   }
 
-  private ProjectLayout find() {
-    upgrade.moveFilesTo(named);
-    return named.layout();
+  private ProjectLayout findProjectLayout() {
+    upgradeOption.moveFileArgumentsTo(inputFileOption);
+    return inputFileOption.resolveProjectLayout();
   }
 
-  private SyncRequest request(ProjectLayout layout) {
-    BuildInputOptions sources = new BuildInputOptions();
-    sources.requirements = List.of(layout.input());
-    sources.toolchain = toolchain;
-    sources.packages = packages;
-    packages.stored = Optional.of(layout.storedChoice());
+  private SyncRequest createSyncRequest(ProjectLayout layout) {
+    BuildInputOptions inputOptions = new BuildInputOptions();
+    inputOptions.requirementsFiles = List.of(layout.input());
+    inputOptions.toolchainOptions = toolchainOptions;
+    inputOptions.packageOptions = packageOptions;
+    packageOptions.savedSelection = Optional.of(layout.storedChoice());
     SyncRequest request =
         new SyncRequest(
             layout,
-            common.request(
-                sources,
-                output.orElseGet(layout::output),
+            commonOptions.createRequest(
+                inputOptions,
+                outputDirectory.orElseGet(layout::output),
                 false,
                 OutputFolderLayout.WHEELS,
-                repair.repair(),
-                remote.choice(console.environment())),
-            upgrade.choice(buildDeps, List.of(), List.of()),
+                repairOptions.toSettings(),
+                remoteOptions.toServerOptions(console.environment())),
+            upgradeOption.toLockUpdateOptions(buildDeps, List.of(), List.of()),
             BuildLockOptions.DEFAULT,
             locked
                 ? SyncRequest.Mode.LOCKED
-                : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
+                : applySuggestedFixes ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
             noInstall
                 ? Optional.empty()
                 : Optional.of(
                     UvSettings.of(layout.input(), console.environment())
-                        .narrow(part(), packages.selection.of(List.of(layout.input()), false))),
-            new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
+                        .narrow(
+                            createInstallFilter(),
+                            packageOptions.selectionOptions.toSelection(
+                                List.of(layout.input()), false))),
+            new WheelSources(
+                wheelhouses.stream().map(SyncCommand::parseWheelhouseUrl).toList(), !noBuild));
     return locked ? request.withSelectionAsPart() : request;
   }
 
   /// The command as the user typed it, without logins and tokens.
-  private List<String> commandLine() {
+  private List<String> redactedCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()
-                .filter(word -> !defaults().contains(word))
+                .filter(argument -> !readDefaultArguments().contains(argument))
                 .map(SecretRedactor::redact))
         .toList();
   }
 
-  static URI wheelhouse(String text) {
-    URI address =
+  static URI parseWheelhouseUrl(String text) {
+    URI url =
         ExceptionTranslator.parseArgument(
             () -> PackageIndexOptions.parseLocation(text),
             "--wheels-from: ",
             Hint.of("name an index, a folder or an address"));
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     throwUsageIf(
-        PackageIndexOptions.localPath(address)
+        PackageIndexOptions.localPath(url)
             .filter(path ->
                 !SecretRedactor.redact(text).equals(text)
                     || (text.contains("?") && Files.notExists(path)))
@@ -273,18 +283,20 @@ public final class SyncCommand extends ProgramCommand {
             + SecretRedactor.redact(text).replaceFirst("\\?.*", "?TOKEN")
             + "' has a login or a query, but is no web address",
         Hint.of("start it with https://"));
-    return address;
+    return url;
   }
 
   /// Hides the line of each finished wheel, as the list of changes names them at the end.
-  private void show(ProgressEvent event, ProgressDisplay progress) {
+  private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
     switch (event) {
-      case ProgressEvent.Finished done
-          when (done.outcome() == ProgressEvent.Outcome.FAILED && !fix)
-              || (common.verbose && done.outcome() != ProgressEvent.Outcome.LOCKED) ->
-          progress.onEvent(new ProgressEvent.Finished(done.subject(), done.outcome(), ""));
-      case ProgressEvent.Finished done -> progress.count(done);
-      case ProgressEvent.Download _ when !common.verbose -> progress.count(event);
+      case ProgressEvent.Finished finishedEvent
+          when (finishedEvent.outcome() == ProgressEvent.Outcome.FAILED && !applySuggestedFixes)
+              || (commonOptions.verbose
+                  && finishedEvent.outcome() != ProgressEvent.Outcome.LOCKED) ->
+          progress.onEvent(
+              new ProgressEvent.Finished(finishedEvent.subject(), finishedEvent.outcome(), ""));
+      case ProgressEvent.Finished finishedEvent -> progress.onEventQuietly(finishedEvent);
+      case ProgressEvent.Download _ when !commonOptions.verbose -> progress.onEventQuietly(event);
 
       default -> progress.onEvent(event);
     }

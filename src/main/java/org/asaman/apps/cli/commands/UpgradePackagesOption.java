@@ -13,46 +13,49 @@ import picocli.CommandLine.Option;
 /// `--upgrade [NAME]`, for `asaman lock` and `asaman sync`.
 final class UpgradePackagesOption {
   /// Stands for every project, as in pip.
-  private static final String ALL = ":all:";
+  private static final String ALL_PACKAGES = ":all:";
 
   @Option(
       names = {"-U", "--upgrade"},
       paramLabel = "NAME",
       arity = "0..1",
-      fallbackValue = ALL,
+      fallbackValue = ALL_PACKAGES,
       description =
           "Pin everything again, or only this package, build tool or bundled library. May be repeated.")
-  List<String> names = List.of();
+  List<String> packageNames = List.of();
 
   /// In `--upgrade FILE`, that is the file to lock unless another is named.
-  void moveFilesTo(SingleRequirementsFileOption named) {
-    if (named.isEmpty()) {
+  void moveFileArgumentsTo(SingleRequirementsFileOption inputFileOption) {
+    if (inputFileOption.isEmpty()) {
       List<Path> files =
-          names.stream()
-              .filter(name -> !name.equals(ALL))
+          packageNames.stream()
+              .filter(name -> !name.equals(ALL_PACKAGES))
               .map(Path::of)
               .filter(path ->
                   Files.isRegularFile(path)
                       || (path.toString().matches("\\.+|.*/.*")
-                          && BuildInputOptions.project(path).isPresent()))
+                          && BuildInputOptions.findProjectDirectory(path).isPresent()))
               .toList();
-      named.files = files;
-      names =
-          names.stream()
-              .map(name -> name.equals(ALL) || files.contains(Path.of(name)) ? ALL : name)
+      inputFileOption.positionalFiles = files;
+      packageNames =
+          packageNames.stream()
+              .map(name ->
+                  name.equals(ALL_PACKAGES) || files.contains(Path.of(name)) ? ALL_PACKAGES : name)
               .toList();
     }
   }
 
-  LockUpdateOptions choice(
-      Optional<BuildDepsInstallMode> from, List<String> seeds, List<String> binaries) {
-    boolean all = names.contains(ALL);
+  LockUpdateOptions toLockUpdateOptions(
+      Optional<BuildDepsInstallMode> buildDepsMode,
+      List<String> bootstrapTools,
+      List<String> allowedBinaryTools) {
+    boolean upgradeAll = packageNames.contains(ALL_PACKAGES);
     return new LockUpdateOptions(
-        from,
-        CommonCommandOptions.projects(seeds),
-        CommonCommandOptions.projects(binaries),
-        all,
-        all ? Set.of() : CommonCommandOptions.projects(names),
+        buildDepsMode,
+        CommonCommandOptions.parseProjectNames(bootstrapTools),
+        CommonCommandOptions.parseProjectNames(allowedBinaryTools),
+        upgradeAll,
+        upgradeAll ? Set.of() : CommonCommandOptions.parseProjectNames(packageNames),
         BundledLibraryFinder.UNKNOWN);
   }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /// Prints a verification in the format that `--format` names.
 final class VerificationReportPrinter {
-  enum Format {
+  enum ReportFormat {
     TEXT,
     JSON,
     MARKDOWN,
@@ -33,11 +33,13 @@ final class VerificationReportPrinter {
       names = "--format",
       paramLabel = "FORMAT",
       description = "Print the result as text (the default), json, markdown or sarif.")
-  Format format = Format.TEXT;
+  ReportFormat format = ReportFormat.TEXT;
 
-  void checkUsage(ReportFileWriter files) {
+  void checkUsage(ReportFileWriter reportWriter) {
     throwUsageIf(
-        format != Format.TEXT && format != Format.JSON && files.printsJson(),
+        format != ReportFormat.TEXT
+            && format != ReportFormat.JSON
+            && reportWriter.writesJsonToStdout(),
         "--json - and --format " + format + " both write to standard output",
         Hint.of("name a file for --json"));
   }
@@ -45,26 +47,31 @@ final class VerificationReportPrinter {
   void print(
       VerificationReport report,
       Console console,
-      CommonCommandOptions common,
-      ReportFileWriter files) {
-    if (format != Format.TEXT) {
-      console.reserveOutput();
+      CommonCommandOptions commonOptions,
+      ReportFileWriter reportWriter) {
+    if (format != ReportFormat.TEXT) {
+      console.reserveStdout();
     }
     report.warnings().forEach(console::warning);
-    new VerificationTextFormatter(console::line, common.quiet, common.verbose).print(report);
+    new VerificationTextFormatter(console::printLine, commonOptions.quiet, commonOptions.verbose)
+        .print(report);
     switch (format) {
       case TEXT -> {}
       case JSON -> {
-        if (!files.printsJson()) {
-          console.json(VerificationJsonFormatter.of(AsamanVersion.text(), report));
+        if (!reportWriter.writesJsonToStdout()) {
+          console.printJson(
+              VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), report));
         }
       }
-      case MARKDOWN -> console.document(VerificationMarkdownFormatter.of(report));
+      case MARKDOWN -> console.printDocument(VerificationMarkdownFormatter.format(report));
       case SARIF ->
-          console.json(VerificationSarifFormatter.of(AsamanVersion.text(), report, Path.of("")));
+          console.printJson(
+              VerificationSarifFormatter.format(
+                  AsamanVersion.nameAndVersion(), report, Path.of("")));
     }
-    if (files.json.isPresent() || files.html.isPresent()) {
-      files.write(console, VerificationJsonFormatter.of(AsamanVersion.text(), report));
+    if (reportWriter.jsonFile.isPresent() || reportWriter.htmlFile.isPresent()) {
+      reportWriter.writeReports(
+          console, VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), report));
     }
   }
 }

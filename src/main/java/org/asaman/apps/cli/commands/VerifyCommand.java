@@ -95,7 +95,7 @@ public class VerifyCommand extends ProgramCommand {
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
       hidden = true)
-  List<String> requirements = List.of();
+  List<String> requirementsFiles = List.of();
 
   @Option(
       names = "--quick",
@@ -106,7 +106,7 @@ public class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--repository",
       description = "Also compare each release with a commit of its repository. Uses git.")
-  boolean repository;
+  boolean compareWithRepository;
 
   @Option(
       names = "--all-platforms",
@@ -118,7 +118,7 @@ public class VerifyCommand extends ProgramCommand {
       paramLabel = "RESULT",
       description =
           "The worst result that passes: match, repacked, equivalent or compiled (the default).")
-  Optional<String> require = Optional.empty();
+  Optional<String> requiredResultName = Optional.empty();
 
   @Option(
       names = "--strict",
@@ -126,26 +126,26 @@ public class VerifyCommand extends ProgramCommand {
           "Fail on notes too. After a rebuild, the wheel must install exactly what its source builds.")
   boolean strict;
 
-  @Mixin VerifyMachineCodeOption machineCode = new VerifyMachineCodeOption();
-  @Mixin GroupAndExtraOptions selection = new GroupAndExtraOptions();
+  @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
+  @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
 
-  @Mixin AcceptFindingsOptions accept = new AcceptFindingsOptions();
-  @Mixin BaselineRevisionOption since = new BaselineRevisionOption();
+  @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
+  @Mixin BaselineRevisionOption baselineOption = new BaselineRevisionOption();
 
-  @Mixin VerificationReportPrinter report = new VerificationReportPrinter();
-  @Mixin ReportFileWriter files = new ReportFileWriter();
+  @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
-  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
+  @Mixin AttestationSigningOptions signingOptions = new AttestationSigningOptions();
 
   @Option(
       names = "--rebuild",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Rebuild every wheel here, even if enough builders that you trust agree on it.")
-  boolean rebuild;
+  boolean alwaysRebuild;
 
   @Option(
       names = {"--no-rebuild", "--offline"},
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Rebuild nothing here: only the signed results of builders that you trust count.")
   boolean noRebuild;
@@ -153,19 +153,19 @@ public class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--recipes",
       paramLabel = "DIR",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Write down how each wheel was rebuilt, as NAME.recipe.json. Name such a file as TARGET to"
               + " rebuild the wheel on another machine.")
-  Optional<Path> recipes = Optional.empty();
+  Optional<Path> recipeDirectory = Optional.empty();
 
   @Option(
       names = "--tries",
       paramLabel = "N",
-      defaultValue = "" + VerifyOptions.TRIES,
-      order = CommandHelpFormatter.RARE,
+      defaultValue = "" + VerifyOptions.DEFAULT_MAX_BUILD_ATTEMPTS,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Try up to N ways to build each wheel (default: ${DEFAULT-VALUE}).")
-  int tries = VerifyOptions.TRIES;
+  int maxBuildAttempts = VerifyOptions.DEFAULT_MAX_BUILD_ATTEMPTS;
 
   @Option(
       names = "--wheels",
@@ -173,154 +173,166 @@ public class VerifyCommand extends ProgramCommand {
       description =
           "Compare a virtual environment with your own wheels in this folder. Or choose the published wheels:"
               + " best (the default) means all that an installer could take here, pure those for every platform, native those for this one.")
-  String wheels = "best";
+  String wheelKindOrDirectory = "best";
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   /// Without the options whose values this finds out for each wheel, and with its own meaning of
   /// others.
   @Override
-  public CommandLine in(Console caller) {
-    CommandLine commandLine = forHostedWheels(super.in(caller));
-    describe(commandLine.getCommandSpec(), "--verbose", "Show everything that differs.");
+  public CommandLine createCommandLine(Console commandConsole) {
+    CommandLine commandLine =
+        adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
+    setOptionDescription(
+        commandLine.getCommandSpec(), "--verbose", "Show everything that differs.");
     return commandLine;
   }
 
-  static CommandLine forHostedWheels(CommandLine commandLine) {
-    CommandSpec command = without(commandLine, "--sde", "--no-hash").getCommandSpec();
-    describe(
+  static CommandLine adaptOptionsForPublishedWheels(CommandLine commandLine) {
+    CommandSpec command = removeOptions(commandLine, "--sde", "--no-hash").getCommandSpec();
+    setOptionDescription(
         command,
         "--as-of",
         "Start with build tools released before this date (default: the day each wheel was uploaded).");
-    describe(
+    setOptionDescription(
         command,
         "--python",
         "Verify the wheels for this Python: a version such as 3.12, or a path (default: the project's, or python3). Others are tried too.");
     return commandLine;
   }
 
-  private static void describe(CommandSpec command, String name, String description) {
-    OptionSpec option = command.findOption(name);
+  private static void setOptionDescription(
+      CommandSpec command, String optionName, String description) {
+    OptionSpec option = command.findOption(optionName);
     command.remove(option);
     command.addOption(option.toBuilder().description(description).build());
   }
 
   /// The targets that are the output folder of a project with generated files.
-  private final Supplier<Map<String, List<SyncOutputFolder>>> folders =
+  private final Supplier<Map<String, List<SyncOutputFolder>>> outputDirectoriesByTarget =
       new Lazy<>(() -> {
-        Map<String, List<SyncOutputFolder>> found = new LinkedHashMap<>();
+        Map<String, List<SyncOutputFolder>> directoriesByTarget = new LinkedHashMap<>();
         targets.stream()
-            .filter(word -> !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*"))
-            .forEach(word -> found.put(word, SyncOutputFolder.find(Path.of(word))));
-        return found;
+            .filter(target -> !target.matches("(?s).*[<>=|*?\"\\p{Cc}].*"))
+            .forEach(
+                target -> directoriesByTarget.put(target, SyncOutputFolder.find(Path.of(target))));
+        return directoriesByTarget;
       });
 
-  private List<SyncOutputFolder> generated() {
-    Set<Path> seen = new HashSet<>();
-    return folders.get().values().stream()
+  private List<SyncOutputFolder> distinctOutputDirectories() {
+    Set<Path> seenPaths = new HashSet<>();
+    return outputDirectoriesByTarget.get().values().stream()
         .flatMap(List::stream)
-        .filter(one -> seen.add(PathCanonicalizer.of(one.folder())))
+        .filter(outputDirectory -> seenPaths.add(PathCanonicalizer.of(outputDirectory.folder())))
         .toList();
   }
 
-  private Stream<SyncOutputFolder> synced() {
-    return generated().stream().filter(SyncOutputFolder::isSynced);
+  private Stream<SyncOutputFolder> syncOutputDirectories() {
+    return distinctOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
   /// The targets that no plan covers.
-  private List<String> unplanned() {
+  private List<String> targetsExceptSyncOutputs() {
     return targets.stream()
-        .filter(word ->
-            folders.get().getOrDefault(word, List.of()).stream()
+        .filter(target ->
+            outputDirectoriesByTarget.get().getOrDefault(target, List.of()).stream()
                 .noneMatch(SyncOutputFolder::isSynced))
         .toList();
   }
 
-  private Path usualSettings() {
-    return synced().findFirst().map(SyncOutputFolder::settings).orElse(Path.of("pyproject.toml"));
+  private Path defaultSettingsLookupPath() {
+    return syncOutputDirectories()
+        .findFirst()
+        .map(SyncOutputFolder::settings)
+        .orElse(Path.of("pyproject.toml"));
   }
 
   /// Sync's table says nothing of published wheels.
   @Override
-  public List<String> defaults() {
-    return UnixFileOwnership.readConfigBeside(project().orElseThrow()).options();
+  public List<String> readDefaultArguments() {
+    return UnixFileOwnership.readConfigBeside(settingsLookupPath().orElseThrow()).options();
   }
 
   @Override
-  public Optional<Path> project() {
-    return Stream.of(unplanned(), requirements)
+  public Optional<Path> settingsLookupPath() {
+    return Stream.of(targetsExceptSyncOutputs(), requirementsFiles)
         .flatMap(List::stream)
-        .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.SUFFIX))
+        .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.FILE_SUFFIX))
         .map(Path::of)
         .flatMap(path ->
-            Files.isDirectory(path) ? VerifyTargetsParser.filesOf(path).stream() : Stream.of(path))
+            Files.isDirectory(path)
+                ? VerifyTargetsParser.findDependencyFiles(path).stream()
+                : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInputBuffer.isPipe(path))
         .findFirst()
         .map(ProjectDependencyFiles::resolveDependencyFile)
         .map(ProjectDependencyFiles::settingsLookupPath)
-        .or(() -> Optional.of(usualSettings()));
+        .or(() -> Optional.of(defaultSettingsLookupPath()));
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    common.checkUsage();
+    commonOptions.checkUsage();
     checkConflictingOptions();
-    report.checkUsage(files);
-    files.prepare(console);
-    throwUsageIf(tries < 1, "--tries " + tries + " is too few", Hint.of("use 1 or more"));
-    Optional<VerificationResultLabel> required = parseRequire();
+    reportPrinter.checkUsage(reportWriter);
+    reportWriter.prepare(console);
+    throwUsageIf(
+        maxBuildAttempts < 1,
+        "--tries " + maxBuildAttempts + " is too few",
+        Hint.of("use 1 or more"));
+    Optional<VerificationResultLabel> requiredResult = parseRequiredResult();
     checkRequirementsExist();
-    targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
-    accept.checkUsage(targets);
-    Plan plan = plan(parseTargets(), required);
+    targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
+    acceptOptions.checkUsage(targets);
+    VerificationPlan plan = createPlan(parseTargets(), requiredResult);
     if (!quick) {
-      machineCode.check(plan.options().policy());
+      machineCodeOption.checkEnabledIfRequired(plan.options().policy());
     }
-    WheelVerificationService.Result result =
-        engine(common, (service, progress) -> verify(plan, service, progress));
+    WheelVerificationService.ResultWithTargets result =
+        runWithBuildService(commonOptions, (service, progress) -> verify(plan, service, progress));
     writeRecipes(result.verification().results());
     VerificationRunResult verification =
-        accept.enabled ? acceptFindings(plan, result) : result.verification();
+        acceptOptions.enabled ? acceptFindings(plan, result) : result.verification();
     printReport(plan, verification);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private void checkConflictingOptions() {
     throwUsageIf(
-        quick && evidence.key.isPresent(),
+        quick && signingOptions.keyFile.isPresent(),
         "--quick builds nothing, so there is no rebuild to sign",
         Hint.of("leave out --sign or --quick"));
     throwUsageIf(
-        quick && (rebuild || noRebuild || recipes.isPresent()),
+        quick && (alwaysRebuild || noRebuild || recipeDirectory.isPresent()),
         "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
         Hint.of("use one"));
     throwUsageIf(
-        allPlatforms && (noRebuild || evidence.key.isPresent()),
+        allPlatforms && (noRebuild || signingOptions.keyFile.isPresent()),
         "--all-platforms cannot be combined with --no-rebuild or --sign",
         Hint.of("run it separately, with --quick"));
     throwUsageIf(
-        quick && machineCode.enabled,
+        quick && machineCodeOption.enabled,
         "--machine-code needs a rebuild, and --quick builds nothing",
         Hint.of("use one"));
   }
 
-  private Optional<VerificationResultLabel> parseRequire() {
-    Optional<VerificationResultLabel> required =
+  private Optional<VerificationResultLabel> parseRequiredResult() {
+    Optional<VerificationResultLabel> requiredResult =
         VerificationResultLabel.validForRequire().stream()
-            .filter(word -> require.equals(Optional.of(word.toString())))
+            .filter(label -> requiredResultName.equals(Optional.of(label.toString())))
             .findFirst();
     throwUsageIf(
-        require.isPresent() && required.isEmpty(),
-        "--require " + require.orElse("") + " is not a result",
+        requiredResultName.isPresent() && requiredResult.isEmpty(),
+        "--require " + requiredResultName.orElse("") + " is not a result",
         Hint.of(
             VerificationResultLabel.validForRequire().stream()
                 .map(VerificationResultLabel::toString)
                 .collect(Collectors.joining(", ", "use ", ""))));
-    return required;
+    return requiredResult;
   }
 
   private void checkRequirementsExist() {
-    for (String file : requirements) {
+    for (String file : requirementsFiles) {
       throwUsageIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
           "'" + file + "' not found",
@@ -330,99 +342,127 @@ public class VerifyCommand extends ProgramCommand {
 
   /// What the command line and the settings ask for, after validation.
   ///
-  /// @param ownWheels the content of `--wheels DIR`
-  /// @param project the file whose settings apply
-  private record Plan(
+  /// @param localWheels the content of `--wheels DIR`
+  /// @param projectFile the file whose settings apply
+  private record VerificationPlan(
       VerifyTargets targets,
-      Optional<AvailableWheelInventory> ownWheels,
+      Optional<AvailableWheelInventory> localWheels,
       Optional<BaselineRevision> baseline,
-      Path project,
+      Path projectFile,
       ProjectConfig config,
       Optional<SigningKey> key,
-      AcceptedFindingsStore accepted,
+      AcceptedFindingsStore acceptedFindings,
       VerifyOptions options) {}
 
-  private Plan plan(VerifyTargets parsed, Optional<VerificationResultLabel> required) {
-    Optional<PublishedDistributionFetcher.Kind> kind =
-        Stream.of(PublishedDistributionFetcher.Kind.values())
-            .filter(one -> one.name().equalsIgnoreCase(wheels))
+  private VerificationPlan createPlan(
+      VerifyTargets parsedTargets, Optional<VerificationResultLabel> requiredResult) {
+    Optional<PublishedDistributionFetcher.WheelFilter> kind =
+        Stream.of(PublishedDistributionFetcher.WheelFilter.values())
+            .filter(candidate -> candidate.name().equalsIgnoreCase(wheelKindOrDirectory))
             .findFirst();
-    Optional<AvailableWheelInventory> ours =
-        kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(parsed));
+    Optional<AvailableWheelInventory> localWheels =
+        kind.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
     Optional<BaselineRevision> baseline =
-        since.baseline(
-            !parsed.files().isEmpty() || synced().findAny().isPresent(), console.environment());
-    VerifyTargets named =
-        parsed.files().isEmpty() ? parsed : baseline.map(parsed::since).orElse(parsed);
-    Path project = named.files().isEmpty() ? usualSettings() : named.files().getFirst();
+        baselineOption.resolveBaseline(
+            !parsedTargets.dependencyFiles().isEmpty()
+                || syncOutputDirectories().findAny().isPresent(),
+            console.environment());
+    VerifyTargets selectedTargets =
+        parsedTargets.dependencyFiles().isEmpty()
+            ? parsedTargets
+            : baseline.map(parsedTargets::withBaseline).orElse(parsedTargets);
+    Path projectFile =
+        selectedTargets.dependencyFiles().isEmpty()
+            ? defaultSettingsLookupPath()
+            : selectedTargets.dependencyFiles().getFirst();
     ProjectConfig config =
-        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
+        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(projectFile));
     checkRebuildMode(config);
-    Optional<SigningKey> key = evidence.key(console);
-    checkSamePolicy(named, config);
+    Optional<SigningKey> key = signingOptions.readKey(console);
+    checkSamePolicy(selectedTargets, config);
     // Who signs here counts already.
-    Optional<TrustedBuildersConfig> trust =
+    Optional<TrustedBuildersConfig> trustedBuilders =
         config
             .trust()
-            .map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
-    AcceptedFindingsStore accepted =
+            .map(builders ->
+                key.map(localKey -> builders.withoutLocalBuilder(localKey.verifyingKey()))
+                    .orElse(builders));
+    AcceptedFindingsStore acceptedFindings =
         AcceptedFindingsStore.read(
-            named,
-            project,
+            selectedTargets,
+            projectFile,
             VerificationPolicy.of(
-                required,
+                requiredResult,
                 config
                     .verify()
-                    .withFlagIf(BooleanVerificationSetting.REPOSITORY, repository)
+                    .withFlagIf(BooleanVerificationSetting.REPOSITORY, compareWithRepository)
                     .withFlagIf(BooleanVerificationSetting.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
-            AsamanVersion.text(),
-            common.request(named.files(), RemoteServerOptions.NONE),
-            selection.of(named.files(), true),
-            kind.orElse(PublishedDistributionFetcher.Kind.BEST),
+            AsamanVersion.nameAndVersion(),
+            commonOptions.createRequest(
+                selectedTargets.dependencyFiles(), RemoteServerOptions.NONE),
+            selectionOptions.toSelection(selectedTargets.dependencyFiles(), true),
+            kind.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
             quick,
             allPlatforms,
-            machineCode.enabled,
-            required.or(config.verify()::require).isPresent(),
-            tries,
-            when(),
-            trust,
-            accepted.projects(named).shared());
-    return new Plan(named, ours, baseline, project, config, key, accepted, options);
+            machineCodeOption.enabled,
+            requiredResult.or(config.verify()::require).isPresent(),
+            maxBuildAttempts,
+            rebuildPolicy(),
+            trustedBuilders,
+            acceptedFindings.createProjectPolicies(selectedTargets).sharedPolicy());
+    return new VerificationPlan(
+        selectedTargets,
+        localWheels,
+        baseline,
+        projectFile,
+        config,
+        key,
+        acceptedFindings,
+        options);
   }
 
   private void checkRebuildMode(ProjectConfig config) {
     throwUsageIf(
-        rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", Hint.of("use one"));
+        alwaysRebuild && noRebuild,
+        "--rebuild and --no-rebuild cannot be combined",
+        Hint.of("use one"));
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
         "--no-rebuild needs builders that you trust",
         Hint.of("name them in [tool.asaman.trust]"));
   }
 
-  private void checkSamePolicy(VerifyTargets named, ProjectConfig config) {
+  private void checkSamePolicy(VerifyTargets selectedTargets, ProjectConfig config) {
     throwUsageIf(
-        Stream.concat(named.files().stream(), synced().map(SyncOutputFolder::settings))
+        Stream.concat(
+                selectedTargets.dependencyFiles().stream(),
+                syncOutputDirectories().map(SyncOutputFolder::settings))
             .map(ProjectDependencyFiles::settingsLookupPath)
             .map(UnixFileOwnership::readVerifyConfig)
-            .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
+            .anyMatch(otherConfig -> !otherConfig.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
         Hint.of("verify them one by one"));
   }
 
-  private WheelVerificationService.Result verify(
-      Plan plan, WheelBuildService service, ProgressDisplay progress) throws InterruptedException {
-    VerifyTargets named = plan.targets();
+  private WheelVerificationService.ResultWithTargets verify(
+      VerificationPlan plan, WheelBuildService service, ProgressDisplay progress)
+      throws InterruptedException {
+    VerifyTargets selectedTargets = plan.targets();
     if (targets.isEmpty() || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
-      named.files().forEach(file -> progress.note("verifying " + file));
+      selectedTargets.dependencyFiles().forEach(file -> progress.note("verifying " + file));
     }
     WheelVerificationService verifier =
         new WheelVerificationService(
-            service, plan.options(), quick && accept.enabled ? progress::count : progress);
-    if (plan.ownWheels().isPresent()) {
-      return new WheelVerificationService.Result(
-          verifier.compare(named.environments().getFirst(), plan.ownWheels().get()), named);
+            service,
+            plan.options(),
+            quick && acceptOptions.enabled ? progress::onEventQuietly : progress);
+    if (plan.localWheels().isPresent()) {
+      return new WheelVerificationService.ResultWithTargets(
+          verifier.compareVenvWithWheelhouse(
+              selectedTargets.environments().getFirst(), plan.localWheels().get()),
+          selectedTargets);
     }
     if (targets.isEmpty()) {
       ProjectFinder.withTables(Path.of("")).stream()
@@ -432,119 +472,131 @@ public class VerifyCommand extends ProgramCommand {
                   "this checks the published wheels; to check your own, run asaman verify "
                       + ShellQuoter.quote(layout.output())));
     }
-    ProjectVerifier.Result outputs =
+    ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
-            .run(generated(), named);
-    WheelVerificationService.Result checked = verifier.verify(outputs.targets(), outputs.synced());
-    VerifyTargets resolved = checked.targets();
-    VerificationRunResult done = plan.accepted().projects(resolved).decide(checked.verification());
-    finish(
+            .run(distinctOutputDirectories(), selectedTargets);
+    WheelVerificationService.ResultWithTargets verifierResult =
+        verifier.verify(projectResult.targets(), projectResult.synced());
+    VerifyTargets resolvedTargets = verifierResult.targets();
+    VerificationRunResult finalResult =
+        plan.acceptedFindings()
+            .createProjectPolicies(resolvedTargets)
+            .evaluate(verifierResult.verification());
+    exportResults(
         service,
         progress,
-        done,
+        finalResult,
         new VerificationAttestationWriter(
-            done.results(), resolved.ownWheels(outputs.synced()), service.store()),
+            finalResult.results(),
+            resolvedTargets.locallyBuiltWheels(projectResult.synced()),
+            service.store()),
         plan.key());
-    return new WheelVerificationService.Result(done, resolved);
+    return new WheelVerificationService.ResultWithTargets(finalResult, resolvedTargets);
   }
 
   private void writeRecipes(List<WheelVerificationResult> results) {
-    recipes.ifPresent(folder ->
-        results.forEach(
-            wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
+    recipeDirectory.ifPresent(directory ->
+        results.forEach(wheel ->
+            wheel.localRebuild().recipe().ifPresent(recipe -> writeRecipe(recipe, directory))));
   }
 
   /// Lets the user accept findings, and decides again with the updated files.
-  private VerificationRunResult acceptFindings(Plan plan, WheelVerificationService.Result result) {
-    VerifyTargets resolved = result.targets();
-    accept.run(plan.accepted().projects(resolved), result.verification(), console);
+  private VerificationRunResult acceptFindings(
+      VerificationPlan plan, WheelVerificationService.ResultWithTargets result) {
+    VerifyTargets resolvedTargets = result.targets();
+    acceptOptions.run(
+        plan.acceptedFindings().createProjectPolicies(resolvedTargets),
+        result.verification(),
+        console);
     VerificationRunResult verification =
-        AcceptedFindingsStore.read(resolved, plan.project(), plan.options().policy())
-            .projects(resolved)
-            .decide(result.verification());
-    MustFixFailureHints.of(VerificationReport.of(verification)).forEach(console::status);
+        AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
+            .createProjectPolicies(resolvedTargets)
+            .evaluate(result.verification());
+    MustFixFailureHints.formatHints(VerificationReport.of(verification)).forEach(console::status);
     return verification;
   }
 
-  private void printReport(Plan plan, VerificationRunResult verification) {
-    report.print(
+  private void printReport(VerificationPlan plan, VerificationRunResult verification) {
+    reportPrinter.print(
         VerificationReport.of(
             verification,
-            plan.ownWheels().isPresent()
+            plan.localWheels().isPresent()
                 ? List.of()
-                : ObsoleteAllowEntry.in(
-                    plan.config().verify(), verification, plan.targets().files())),
+                : ObsoleteAllowEntry.findAll(
+                    plan.config().verify(), verification, plan.targets().dependencyFiles())),
         console,
-        common,
-        files);
+        commonOptions,
+        reportWriter);
   }
 
   private VerifyTargets parseTargets() {
     return targets.isEmpty()
         ? VerifyTargetsParser.parseProject(Path.of(""))
-        : VerifyTargetsParser.parse(unplanned(), System.in);
+        : VerifyTargetsParser.parse(targetsExceptSyncOutputs(), System.in);
   }
 
-  private AvailableWheelInventory ownWheels(VerifyTargets named) {
+  private AvailableWheelInventory scanLocalWheels(VerifyTargets selectedTargets) {
     throwUsageIf(
-        !Files.isDirectory(Path.of(wheels)),
-        "--wheels " + wheels + " is neither a folder nor best, pure or native",
+        !Files.isDirectory(Path.of(wheelKindOrDirectory)),
+        "--wheels " + wheelKindOrDirectory + " is neither a folder nor best, pure or native",
         Hint.of("name the folder of your wheels"));
     throwUsageIf(
-        targets.size() != 1 || named.environments().size() != 1,
+        targets.size() != 1 || selectedTargets.environments().size() != 1,
         "--wheels DIR is for one virtual environment",
-        Hint.of("run asaman verify .venv --wheels " + wheels));
+        Hint.of("run asaman verify .venv --wheels " + wheelKindOrDirectory));
     throwUsageIf(
-        rebuild
+        alwaysRebuild
             || noRebuild
-            || repository
+            || compareWithRepository
             || allPlatforms
-            || machineCode.enabled
-            || accept.enabled
-            || evidence.key.isPresent()
-            || files.html.isPresent()
-            || recipes.isPresent(),
+            || machineCodeOption.enabled
+            || acceptOptions.enabled
+            || signingOptions.keyFile.isPresent()
+            || reportWriter.htmlFile.isPresent()
+            || recipeDirectory.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
         Hint.of("to check the wheels themselves, name their folder in another run"));
     return AvailableWheelInventory.scan(
-        Path.of(wheels),
-        named.environments().getFirst().root(),
+        Path.of(wheelKindOrDirectory),
+        selectedTargets.environments().getFirst().root(),
         VerifiedNotes.noted(
             ProjectDependencyFiles.glob(
-                Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
+                Path.of(wheelKindOrDirectory).resolve("..").normalize(), "verified-*.txt")));
   }
 
   /// What is done with the results while the engine is at hand.
-  void finish(
+  void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,
       VerificationRunResult verification,
-      VerificationAttestationWriter results,
+      VerificationAttestationWriter attestationWriter,
       Optional<SigningKey> key)
       throws InterruptedException {
     key.ifPresent(_ -> {
-      results.writeTo(
-          new AttestationFolder(evidence.folder(), AttestationSigningOptions.author(key)));
-      if (!common.quiet) {
-        console.status("the signed results are in " + evidence.folder());
+      attestationWriter.writeTo(
+          new AttestationFolder(
+              signingOptions.resolveDirectory(), AttestationSigningOptions.createAuthor(key)));
+      if (!commonOptions.quiet) {
+        console.status("the signed results are in " + signingOptions.resolveDirectory());
       }
     });
   }
 
-  private static void write(RebuildRecipe recipe, Path folder) {
+  private static void writeRecipe(RebuildRecipe recipe, Path directory) {
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be made", e, Hint.of("name another --recipes"));
+      throw AsamanException.badFile(
+          directory, "cannot be made", e, Hint.of("name another --recipes"));
     }
-    ReportFileWriter.write(
-        folder.resolve(recipe.wheel().filename() + RebuildRecipe.SUFFIX),
-        recipe.text(),
+    ReportFileWriter.writeFile(
+        directory.resolve(recipe.wheel().filename() + RebuildRecipe.FILE_SUFFIX),
+        recipe.toFileContent(),
         "--recipes");
   }
 
-  private LocalRebuildPolicy when() {
-    return rebuild
+  private LocalRebuildPolicy rebuildPolicy() {
+    return alwaysRebuild
         ? LocalRebuildPolicy.ALWAYS
         : noRebuild ? LocalRebuildPolicy.NEVER : LocalRebuildPolicy.MISSING;
   }

@@ -15,9 +15,9 @@ final class VerifyMachineCodeOption {
           "Prove machine code with the compiler nearest to the publisher's, from conda-forge. Only for x86-64 Linux.")
   boolean enabled;
 
-  void check(VerificationPolicy policy) {
+  void checkEnabledIfRequired(VerificationPolicy policy) {
     throwUsageIf(
-        !enabled && policy.require() == WheelMatchLevel.EQUIVALENT,
+        !enabled && policy.requiredLevel() == WheelMatchLevel.EQUIVALENT,
         "the required result, equivalent, needs a proof of machine code",
         Hint.of("add --machine-code"));
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class WheelRepairOptions {
   @Option(
       names = "--repair",
-      order = CommandHelpFormatter.BUILD,
+      order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Copy the system libraries that a wheel needs into it, and set its manylinux or musllinux tag.")
   boolean repair;
@@ -22,38 +22,39 @@ final class WheelRepairOptions {
   @Option(
       names = "--plat",
       paramLabel = "TAG",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
           "Require this tag of --repair, such as manylinux_2_28 (default: the one that most systems accept).")
-  Optional<String> platform = Optional.empty();
+  Optional<String> platformTag = Optional.empty();
 
   @Option(
       names = "--strip",
-      order = CommandHelpFormatter.RARE,
+      order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Strip debug information from machine code.")
   boolean strip;
 
-  WheelRepairSettings repair() {
+  WheelRepairSettings toSettings() {
     return new WheelRepairSettings(
-        repair ? Optional.of(platform.orElse(WheelRepairSettings.AUTO)) : Optional.empty(), strip);
+        repair ? Optional.of(platformTag.orElse(WheelRepairSettings.AUTO)) : Optional.empty(),
+        strip);
   }
 
-  void checkUsage(boolean raw) {
-    String tag = platform.orElse("");
+  void checkUsage(boolean keepRawWheels) {
+    String tag = platformTag.orElse("");
     OperatingSystem system = OperatingSystem.current();
-    boolean none = repair().equals(WheelRepairSettings.NONE);
+    boolean isDisabled = toSettings().equals(WheelRepairSettings.NONE);
     throwUsageIf(
-        platform.isPresent() && !repair, "--plat is for --repair", Hint.of("add --repair"));
+        platformTag.isPresent() && !repair, "--plat is for --repair", Hint.of("add --repair"));
     throwUsageIf(
-        platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
+        platformTag.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
         "--plat " + tag + " is not a tag of manylinux or musllinux",
         Hint.of("name one such as manylinux_2_28"));
     throwUsageIf(
-        !none && system != OperatingSystem.LINUX,
+        !isDisabled && system != OperatingSystem.LINUX,
         "--repair and --strip are for wheels of Linux",
         Hint.of("leave them out on " + system));
     throwUsageIf(
-        !none && raw,
+        !isDisabled && keepRawWheels,
         "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
         Hint.of("--raw keeps the backend's own bytes"));
   }

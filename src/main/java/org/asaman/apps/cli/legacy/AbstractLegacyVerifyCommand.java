@@ -26,10 +26,10 @@ import tools.jackson.databind.node.ObjectNode;
 /// What `reproduce` and `survey` share: they run `asaman verify`, and add their old grades to its
 /// report.
 abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
-  private final LegacyCommandForwarder program;
+  private final LegacyCommandForwarder forwarder;
 
-  AbstractLegacyVerifyCommand(LegacyCommandForwarder program) {
-    this.program = program;
+  AbstractLegacyVerifyCommand(LegacyCommandForwarder forwarder) {
+    this.forwarder = forwarder;
   }
 
   @Spec CommandSpec spec = CommandSpec.create();
@@ -38,19 +38,19 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
       names = "--tries",
       paramLabel = "N",
       description = "Try up to N ways to build each wheel.")
-  int tries;
+  int maxBuildAttempts;
 
   @Option(names = "--wheels", paramLabel = "KIND", description = "best, pure or native.")
-  Optional<PublishedDistributionFetcher.Kind> kind = Optional.empty();
+  Optional<PublishedDistributionFetcher.WheelFilter> wheelKind = Optional.empty();
 
-  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   /// How `asaman verify` ended; it has no report if it stopped early.
-  record Verified(int exitCode, Optional<ObjectNode> report) {}
+  record VerifyOutcome(int exitCode, Optional<ObjectNode> report) {}
 
   @Override
-  public CommandLine in(Console caller) {
-    CommandLine commandLine = super.in(caller);
+  public CommandLine createCommandLine(Console commandConsole) {
+    CommandLine commandLine = super.createCommandLine(commandConsole);
     Stream.of("--sde", "--as-of", "--no-hash")
         .map(spec::findOption)
         .filter(Objects::nonNull)
@@ -59,26 +59,27 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
   }
 
   /// Runs `asaman verify` with these arguments, and the user's options that it shares.
-  Verified verify(List<String> arguments, Path recipes) {
-    List<String> words =
-        new ArrayList<>(List.of("verify", "--rebuild", "--require=match", "--recipes=" + recipes));
-    words.addAll(
-        LegacyCommandTranslator.options(
+  VerifyOutcome runVerify(List<String> arguments, Path recipeDirectory) {
+    List<String> verifyArguments =
+        new ArrayList<>(
+            List.of("verify", "--rebuild", "--require=match", "--recipes=" + recipeDirectory));
+    verifyArguments.addAll(
+        LegacyCommandTranslator.formatMatchedOptions(
             spec.commandLine().getParseResult(),
             List.of("--output", "--json", "--most", "--title")));
-    words.addAll(arguments);
+    verifyArguments.addAll(arguments);
     try {
-      Path json = Files.createTempFile("asaman-", ".json");
+      Path reportFile = Files.createTempFile("asaman-", ".json");
       try {
-        words.add("--json=" + json);
-        int exitCode = program.run(words.toArray(String[]::new));
-        return new Verified(
+        verifyArguments.add("--json=" + reportFile);
+        int exitCode = forwarder.run(verifyArguments.toArray(String[]::new));
+        return new VerifyOutcome(
             exitCode,
-            JsonMapper.shared().readTree(json) instanceof ObjectNode report
+            JsonMapper.shared().readTree(reportFile) instanceof ObjectNode report
                 ? Optional.of(report)
                 : Optional.empty());
       } finally {
-        Files.deleteIfExists(json);
+        Files.deleteIfExists(reportFile);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -87,13 +88,15 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
   }
 
   /// A report of `asaman verify` in the format `asaman/reproduce/1`.
-  static String graded(ObjectNode report) {
-    ObjectNode old = report.deepCopy().put("schema", "asaman/reproduce/1");
-    old.path("wheels").forEach(wheel -> ((ObjectNode) wheel).put("grade", grade(wheel)));
-    return old.toPrettyString() + "\n";
+  static String formatLegacyReport(ObjectNode report) {
+    ObjectNode legacyReport = report.deepCopy().put("schema", "asaman/reproduce/1");
+    legacyReport
+        .path("wheels")
+        .forEach(wheel -> ((ObjectNode) wheel).put("grade", toLegacyGrade(wheel)));
+    return legacyReport.toPrettyString() + "\n";
   }
 
-  private static String grade(JsonNode wheel) {
+  private static String toLegacyGrade(JsonNode wheel) {
     List<String> concerns = wheel.path("members").findValuesAsString("concern");
     return switch (wheel.path("result").asString()) {
       case "match" -> wheel.path("times-copied").asBoolean() ? "identical-with-clock" : "identical";

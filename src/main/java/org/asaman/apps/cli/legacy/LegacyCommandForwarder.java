@@ -9,5 +9,5 @@ public interface LegacyCommandForwarder {
   int run(String... args);
 
   /// `asaman`, `asaman-generate` and every subcommand.
-  Stream<CommandLine> commands();
+  Stream<CommandLine> listCommands();
 }

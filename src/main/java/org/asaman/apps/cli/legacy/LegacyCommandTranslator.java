@@ -23,120 +23,132 @@ import picocli.CommandLine.ParseResult;
 /// its job today. Only `Program` uses this class, and only this class leads to the other `Legacy`
 /// ones.
 public final class LegacyCommandTranslator {
-  public static final Map<String, Function<LegacyCommandForwarder, ProgramCommand>> COMMANDS =
-      Map.of(
-          "reproduce",
-          LegacyReproduceCommand::new,
-          "survey",
-          LegacySurveyCommand::new,
-          "root",
-          _ -> new LegacyRootfsCommand(),
-          "debug",
-          LegacyDebugCommand::new);
+  public static final Map<String, Function<LegacyCommandForwarder, ProgramCommand>>
+      LEGACY_COMMANDS =
+          Map.of(
+              "reproduce",
+              LegacyReproduceCommand::new,
+              "survey",
+              LegacySurveyCommand::new,
+              "root",
+              _ -> new LegacyRootfsCommand(),
+              "debug",
+              LegacyDebugCommand::new);
 
   /// The options that `verify` had while it did the job of `stress`.
-  private static final String OF_STRESS =
+  private static final String STRESS_OPTIONS_REGEX =
       "-[sd].*|--(source|directory|vary|naked|fresh|build-deps|locked|bundle|skip-build-deps"
           + "|no-isolation|repair|plat|strip|sde|as-of|no-hash|remote(-[a-z]+)?)";
 
   private LegacyCommandTranslator() {}
 
   /// Today's command lines for these words: one, unless an old `verify` names sources and wheels.
-  public static List<List<String>> translate(List<String> words, Console console) {
-    if (words.equals(List.of("completion", "fish"))) {
+  public static List<List<String>> translate(List<String> arguments, Console console) {
+    if (arguments.equals(List.of("completion", "fish"))) {
       return List.of(List.of("debug", "fish"));
     }
-    return switch (words.isEmpty() ? "" : words.getFirst()) {
+    return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
       case "canonicalise" ->
-          List.of(Stream.concat(Stream.of("canonicalize"), words.stream().skip(1)).toList());
-      case "build" -> List.of(withoutReuse(words, console));
-      case "verify" -> verify(words, console);
-      default -> List.of(words);
+          List.of(Stream.concat(Stream.of("canonicalize"), arguments.stream().skip(1)).toList());
+      case "build" -> List.of(removeReuseOption(arguments, console));
+      case "verify" -> translateVerify(arguments, console);
+      default -> List.of(arguments);
     };
   }
 
   /// Anybody can write a build record, so a wheel is no longer taken on its word.
-  private static List<String> withoutReuse(List<String> words, Console console) {
-    List<String> kept = new ArrayList<>();
-    for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      if (word.equals("--reuse") && i + 1 < words.size() && !words.get(i + 1).startsWith("-")) {
+  private static List<String> removeReuseOption(List<String> arguments, Console console) {
+    List<String> remainingArguments = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      String argument = arguments.get(i);
+      if (argument.equals("--reuse")
+          && i + 1 < arguments.size()
+          && !arguments.get(i + 1).startsWith("-")) {
         i++;
-      } else if (!word.startsWith("--reuse=")) {
-        kept.add(word);
+      } else if (!argument.startsWith("--reuse=")) {
+        remainingArguments.add(argument);
       }
     }
-    if (kept.size() < words.size() && Collections.disjoint(words, Set.of("-q", "--quiet"))) {
-      console.note(Message.of("--reuse reads no folder now; finished wheels come from the cache"));
+    if (remainingArguments.size() < arguments.size()
+        && Collections.disjoint(arguments, Set.of("-q", "--quiet"))) {
+      console.printMessage(
+          Message.of("--reuse reads no folder now; finished wheels come from the cache"));
     }
-    return kept;
+    return remainingArguments;
   }
 
-  private static List<List<String>> verify(List<String> words, Console console) {
-    List<String> old =
-        words.stream()
-            .map(word -> word.replaceFirst("=.*", ""))
-            .filter(word -> word.matches(OF_STRESS))
+  private static List<List<String>> translateVerify(List<String> arguments, Console console) {
+    List<String> stressOptions =
+        arguments.stream()
+            .map(argument -> argument.replaceFirst("=.*", ""))
+            .filter(argument -> argument.matches(STRESS_OPTIONS_REGEX))
             .toList();
-    if (old.isEmpty()) {
-      return List.of(words);
+    if (stressOptions.isEmpty()) {
+      return List.of(arguments);
     }
-    CommandSpec today = new VerifyCommand().in(console).getCommandSpec();
-    if (today.optionsMap().keySet().containsAll(old)) {
-      return List.of(words);
+    CommandSpec verifySpec = new VerifyCommand().createCommandLine(console).getCommandSpec();
+    if (verifySpec.optionsMap().keySet().containsAll(stressOptions)) {
+      return List.of(arguments);
     }
-    List<String> rest = words.subList(1, words.size());
-    ParseResult parsed;
+    List<String> subcommandArguments = arguments.subList(1, arguments.size());
+    ParseResult parseResult;
     try {
-      parsed =
+      parseResult =
           new StressCommand()
-              .in(console)
+              .createCommandLine(console)
               .setCaseInsensitiveEnumValuesAllowed(true)
-              .parseArgs(rest.toArray(String[]::new));
+              .parseArgs(subcommandArguments.toArray(String[]::new));
     } catch (CommandLine.ParameterException _) {
       // Let that command say what is wrong, or show its help.
-      return List.of(Stream.concat(Stream.of("stress"), rest.stream()).toList());
+      return List.of(Stream.concat(Stream.of("stress"), subcommandArguments.stream()).toList());
     }
     List<String> wheels =
-        parsed.matchedPositionalsSet().stream()
-            .flatMap(each -> each.originalStringValues().stream())
+        parseResult.matchedPositionalsSet().stream()
+            .flatMap(positional -> positional.originalStringValues().stream())
             .toList();
     if (!wheels.stream()
         .allMatch(name -> name.endsWith(".whl") || Files.isDirectory(Path.of(name)))) {
-      return List.of(words);
+      return List.of(arguments);
     }
-    List<List<String>> lines = new ArrayList<>();
-    if (Stream.of("-r", "-s", "-d").anyMatch(parsed::hasMatchedOption)) {
-      if (!parsed.hasMatchedOption("--quiet")) {
-        console.note(Message.of("asaman verify " + old.getFirst() + " runs asaman stress"));
+    List<List<String>> commandLines = new ArrayList<>();
+    if (Stream.of("-r", "-s", "-d").anyMatch(parseResult::hasMatchedOption)) {
+      if (!parseResult.hasMatchedOption("--quiet")) {
+        console.printMessage(
+            Message.of("asaman verify " + stressOptions.getFirst() + " runs asaman stress"));
       }
-      lines.add(Stream.concat(Stream.of("stress"), options(parsed, List.of()).stream()).toList());
+      commandLines.add(
+          Stream.concat(Stream.of("stress"), formatMatchedOptions(parseResult, List.of()).stream())
+              .toList());
     }
     if (!wheels.isEmpty()) {
       // One report must not replace the other.
-      List<String> taken =
-          lines.isEmpty() ? List.of() : List.of("--json", "--html", "--requirement");
-      List<String> left =
-          parsed.matchedOptionsSet().stream()
+      List<String> optionsUsedByStress =
+          commandLines.isEmpty() ? List.of() : List.of("--json", "--html", "--requirement");
+      List<String> omittedOptions =
+          parseResult.matchedOptionsSet().stream()
               .map(OptionSpec::longestName)
-              .filter(name -> today.findOption(name) == null || taken.contains(name))
+              .filter(
+                  name -> verifySpec.findOption(name) == null || optionsUsedByStress.contains(name))
               .toList();
       console.warning(
           Message.of(
               "wheels are rebuilt here from your lock or their build records, without "
-                  + String.join(", ", left)));
-      lines.add(
-          Stream.of(List.of("verify", "--rebuild"), options(parsed, left), wheels)
+                  + String.join(", ", omittedOptions)));
+      commandLines.add(
+          Stream.of(
+                  List.of("verify", "--rebuild"),
+                  formatMatchedOptions(parseResult, omittedOptions),
+                  wheels)
               .flatMap(List::stream)
               .toList());
     }
-    return lines.isEmpty() ? List.of(words) : lines;
+    return commandLines.isEmpty() ? List.of(arguments) : commandLines;
   }
 
   /// The options that were given, as words for another command.
-  static List<String> options(ParseResult parsed, List<String> except) {
-    return parsed.matchedOptionsSet().stream()
-        .filter(option -> !except.contains(option.longestName()))
+  static List<String> formatMatchedOptions(ParseResult parseResult, List<String> excludedOptions) {
+    return parseResult.matchedOptionsSet().stream()
+        .filter(option -> !excludedOptions.contains(option.longestName()))
         .flatMap(option ->
             option.arity().max() == 0
                 ? Stream.of(option.longestName())

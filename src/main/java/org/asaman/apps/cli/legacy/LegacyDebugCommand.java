@@ -29,52 +29,52 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman debug pep440 | man DIR | fish",
     header = "An old command for tests and packagers.")
 final class LegacyDebugCommand extends ProgramCommand {
-  private final LegacyCommandForwarder program;
+  private final LegacyCommandForwarder forwarder;
 
-  LegacyDebugCommand(LegacyCommandForwarder program) {
-    this.program = program;
+  LegacyDebugCommand(LegacyCommandForwarder forwarder) {
+    this.forwarder = forwarder;
   }
 
   @Parameters(index = "0", paramLabel = "WHAT", description = "pep440, man or fish.")
-  String what = "";
+  String action = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "DIR",
       description = "Write the man pages here.")
-  Optional<Path> folder = Optional.empty();
+  Optional<Path> manPageDirectory = Optional.empty();
 
   @Override
   public Integer call() {
-    switch (what) {
+    switch (action) {
       case "pep440" ->
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
               .lines()
-              .map(new LegacyPep440QueryHandler()::answer)
-              .forEach(console::line);
-      case "man" -> commands().forEach(this::manPage);
-      case "fish" -> commands().forEach(this::fish);
+              .map(new LegacyPep440QueryHandler()::handleQuery)
+              .forEach(console::printLine);
+      case "man" -> listCommandSpecs().forEach(this::writeManPage);
+      case "fish" -> listCommandSpecs().forEach(this::printFishCompletions);
       default ->
           throw AsamanException.usage(
-              "unknown argument '" + what + "'", Hint.of("see asaman debug --help"));
+              "unknown argument '" + action + "'", Hint.of("see asaman debug --help"));
     }
     return ExitCode.OK;
   }
 
-  private Stream<CommandSpec> commands() {
+  private Stream<CommandSpec> listCommandSpecs() {
 
-    return program.commands().map(CommandLine::getCommandSpec).distinct();
+    return forwarder.listCommands().map(CommandLine::getCommandSpec).distinct();
   }
 
-  private void manPage(CommandSpec command) {
-    Path pages =
-        folder.orElseThrow(
+  private void writeManPage(CommandSpec command) {
+    Path directory =
+        manPageDirectory.orElseThrow(
             () -> AsamanException.usage("no folder is named", Hint.of("use asaman debug man DIR")));
     try {
-      Files.createDirectories(pages);
+      Files.createDirectories(directory);
     } catch (IOException e) {
-      throw AsamanException.badFile(pages, "cannot be made", e, Hint.of("name another folder"));
+      throw AsamanException.badFile(directory, "cannot be made", e, Hint.of("name another folder"));
     }
     String name = command.qualifiedName("-");
     String text =
@@ -83,15 +83,17 @@ final class LegacyDebugCommand extends ProgramCommand {
             .lines()
             .map(line -> "\\&" + line.replace("\\", "\\e").replace("-", "\\-") + "\n")
             .collect(Collectors.joining());
-    ReportFileWriter.write(
-        pages.resolve(name + ".1"), ".TH " + name + " 1\n.SH DESCRIPTION\n.nf\n" + text, "folder");
+    ReportFileWriter.writeFile(
+        directory.resolve(name + ".1"),
+        ".TH " + name + " 1\n.SH DESCRIPTION\n.nf\n" + text,
+        "folder");
   }
 
-  private void fish(CommandSpec command) {
-    String complete = "complete -c " + command.root().name();
+  private void printFishCompletions(CommandSpec command) {
+    String completePrefix = "complete -c " + command.root().name();
     if (command.parent() != null) {
-      console.line(complete + " -n __fish_use_subcommand -f -a " + command.name());
-      complete += " -n '__fish_seen_subcommand_from " + command.name() + "'";
+      console.printLine(completePrefix + " -n __fish_use_subcommand -f -a " + command.name());
+      completePrefix += " -n '__fish_seen_subcommand_from " + command.name() + "'";
     }
     for (OptionSpec option : command.options()) {
       if (!option.hidden()) {
@@ -100,7 +102,7 @@ final class LegacyDebugCommand extends ProgramCommand {
                 .map(name ->
                     name.startsWith("--") ? " -l " + name.substring(2) : " -s " + name.substring(1))
                 .collect(Collectors.joining());
-        console.line(complete + names + (option.arity().min() > 0 ? " -r" : ""));
+        console.printLine(completePrefix + names + (option.arity().min() > 0 ? " -r" : ""));
       }
     }
   }

@@ -23,91 +23,96 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The answers of `asaman debug pep440`, to compare with those of Python's `packaging`.
 public final class LegacyPep440QueryHandler {
-  private final JsonMapper json =
+  private final JsonMapper jsonMapper =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
   /// Answers one line of JSON with `{"ok": …}` or `{"error": "…"}`.
-  public String answer(String question) {
-    ObjectNode answer = json.createObjectNode();
+  public String handleQuery(String query) {
+    ObjectNode response = jsonMapper.createObjectNode();
     try {
-      answer.set("ok", result(json.readTree(question)));
+      response.set("ok", evaluateQuery(jsonMapper.readTree(query)));
     } catch (IllegalArgumentException | JacksonException e) {
-      answer.put("error", String.valueOf(e.getMessage()));
+      response.put("error", String.valueOf(e.getMessage()));
     }
-    return json.writeValueAsString(answer);
+    return jsonMapper.writeValueAsString(response);
   }
 
-  private JsonNode result(JsonNode question) {
-    return switch (text(question, "op")) {
-      case "version" -> json.valueToTree(Version.parse(text(question, "v")).toString());
-      case "compare" -> json.valueToTree(compare(text(question, "a"), text(question, "b")));
+  private JsonNode evaluateQuery(JsonNode query) {
+    return switch (requireStringField(query, "op")) {
+      case "version" ->
+          jsonMapper.valueToTree(Version.parse(requireStringField(query, "v")).toString());
+      case "compare" ->
+          jsonMapper.valueToTree(
+              compareVersions(requireStringField(query, "a"), requireStringField(query, "b")));
       case "match" ->
-          json.valueToTree(
-              VersionSpecifierSet.parse(text(question, "spec")).contains(text(question, "v")));
-      case "pick" -> json.valueToTree(pick(question).orElse(null));
+          jsonMapper.valueToTree(
+              VersionSpecifierSet.parse(requireStringField(query, "spec"))
+                  .contains(requireStringField(query, "v")));
+      case "pick" -> jsonMapper.valueToTree(selectNewestVersion(query).orElse(null));
       case "spec" -> {
-        VersionSpecifierSet.parse(text(question, "s"));
-        yield json.valueToTree(true);
+        VersionSpecifierSet.parse(requireStringField(query, "s"));
+        yield jsonMapper.valueToTree(true);
       }
-      case "marker" -> json.valueToTree(evaluate(question));
-      case "requirement" -> requirement(Requirement.parse(text(question, "r")));
-      case "name" -> json.valueToTree(ProjectName.normalize(text(question, "n")));
-      case "wheel" -> wheel(WheelName.parse(text(question, "f")));
-      default -> throw new IllegalArgumentException("unknown op " + question.path("op"));
+      case "marker" -> jsonMapper.valueToTree(evaluateMarker(query));
+      case "requirement" -> requirement(Requirement.parse(requireStringField(query, "r")));
+      case "name" -> jsonMapper.valueToTree(ProjectName.normalize(requireStringField(query, "n")));
+      case "wheel" -> wheel(WheelName.parse(requireStringField(query, "f")));
+      default -> throw new IllegalArgumentException("unknown op " + query.path("op"));
     };
   }
 
-  private static String text(JsonNode question, String field) {
-    return question
+  private static String requireStringField(JsonNode query, String field) {
+    return query
         .path(field)
         .stringValueOpt()
         .orElseThrow(
             () -> new IllegalArgumentException("the question has no text '" + field + "'"));
   }
 
-  private static int compare(String a, String b) {
-    return Integer.signum(Version.parse(a).compareTo(Version.parse(b)));
+  private static int compareVersions(String leftVersion, String rightVersion) {
+    return Integer.signum(Version.parse(leftVersion).compareTo(Version.parse(rightVersion)));
   }
 
-  private static Optional<String> pick(JsonNode question) {
-    List<String> versions = question.path("vs").valueStream().map(JsonNode::asString).toList();
-    return VersionSpecifierSet.parse(text(question, "spec"))
+  private static Optional<String> selectNewestVersion(JsonNode query) {
+    List<String> versions = query.path("vs").valueStream().map(JsonNode::asString).toList();
+    return VersionSpecifierSet.parse(requireStringField(query, "spec"))
         .selectNewestString(versions, PrereleaseMode.IF_NEEDED);
   }
 
-  private static boolean evaluate(JsonNode question) {
+  private static boolean evaluateMarker(JsonNode query) {
     Map<String, String> environment = new HashMap<>();
-    Map<String, Set<String>> sets = new HashMap<>();
-    question
+    Map<String, Set<String>> setValuedVariables = new HashMap<>();
+    query
         .path("env")
         .forEachEntry((name, value) -> {
           if (value.isArray()) {
             Set<String> members = new HashSet<>();
             value.forEach(member -> members.add(member.asString()));
-            sets.put(name, members);
+            setValuedVariables.put(name, members);
           } else {
             environment.put(name, value.asString());
           }
         });
-    return Marker.parse(text(question, "m")).evaluate(environment, sets);
+    return Marker.parse(requireStringField(query, "m")).evaluate(environment, setValuedVariables);
   }
 
   private ObjectNode requirement(Requirement requirement) {
-    ObjectNode out = json.createObjectNode();
-    out.put("name", requirement.name().value());
-    out.set("extras", json.valueToTree(requirement.extras()));
-    out.put("specifier", requirement.specifier().toString());
-    out.put("marker", requirement.marker().map(Marker::toString).orElse(null));
-    out.put("url", requirement.url().orElse(null));
-    return out;
+    ObjectNode node = jsonMapper.createObjectNode();
+    node.put("name", requirement.name().value());
+    node.set("extras", jsonMapper.valueToTree(requirement.extras()));
+    node.put("specifier", requirement.specifier().toString());
+    node.put("marker", requirement.marker().map(Marker::toString).orElse(null));
+    node.put("url", requirement.url().orElse(null));
+    return node;
   }
 
   private ObjectNode wheel(WheelName wheel) {
-    ObjectNode out = json.createObjectNode();
-    out.put("name", wheel.name().value());
-    out.put("version", wheel.version().toString());
-    out.put("build", wheel.build().map(WheelBuildTag::toString).orElse(""));
-    out.set("tags", json.valueToTree(wheel.tags().stream().map(WheelTag::toString).toList()));
-    return out;
+    ObjectNode node = jsonMapper.createObjectNode();
+    node.put("name", wheel.name().value());
+    node.put("version", wheel.version().toString());
+    node.put("build", wheel.build().map(WheelBuildTag::toString).orElse(""));
+    node.set(
+        "tags", jsonMapper.valueToTree(wheel.tags().stream().map(WheelTag::toString).toList()));
+    return node;
   }
 }

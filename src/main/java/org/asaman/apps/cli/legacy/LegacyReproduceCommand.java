@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     header = "An old command: use asaman verify --require match --recipes DIR.",
     exitCodeList = {"0:every wheel matches", "1:at least one does not"})
 final class LegacyReproduceCommand extends AbstractLegacyVerifyCommand {
-  LegacyReproduceCommand(LegacyCommandForwarder program) {
-    super(program);
+  LegacyReproduceCommand(LegacyCommandForwarder forwarder) {
+    super(forwarder);
   }
 
   @Parameters(paramLabel = "TARGET", description = "NAME==VERSION, a wheel or a recipe.")
@@ -29,29 +29,29 @@ final class LegacyReproduceCommand extends AbstractLegacyVerifyCommand {
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
       description = "Verify what a requirements file lists.")
-  List<String> requirements = List.of();
+  List<String> requirementsFiles = List.of();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description = "Write the recipes here (default: recipes).")
-  Path output = Path.of("recipes");
+  Path recipeDirectory = Path.of("recipes");
 
-  @Mixin ReportFileWriter files = new ReportFileWriter();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
   @Override
   public Integer call() {
-    files.prepare(console);
-    if (targets.isEmpty() && requirements.isEmpty()) {
+    reportWriter.prepare(console);
+    if (targets.isEmpty() && requirementsFiles.isEmpty()) {
       throw AsamanException.usage(
           "nothing to reproduce", Hint.of("name NAME==VERSION, a wheel, a recipe or -r FILE"));
     }
-    Verified verified = verify(targets, output);
-    verified
+    VerifyOutcome outcome = runVerify(targets, recipeDirectory);
+    outcome
         .report()
         .ifPresent(report ->
-            files.json.ifPresent(
-                file -> ReportFileWriter.writeJson(console, file, graded(report))));
-    return verified.exitCode();
+            reportWriter.jsonFile.ifPresent(
+                file -> ReportFileWriter.writeJson(console, file, formatLegacyReport(report))));
+    return outcome.exitCode();
   }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     header = "An old command: use mmdebstrap, or give --root a container image.",
     exitCodeList = {"0:the root is made", "1:no root was made, or --debs gave another one"})
 final class LegacyRootfsCommand extends ProgramCommand {
-  private static final String NAME = "[a-z0-9][a-z0-9.+-]*";
+  private static final String DEBIAN_NAME_REGEX = "[a-z0-9][a-z0-9.+-]*";
 
   @Parameters(index = "0", paramLabel = "debian", description = "The distribution.")
   String distribution = "";
@@ -40,14 +40,14 @@ final class LegacyRootfsCommand extends ProgramCommand {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "Write this file (default: root.tar).")
-  Path output = Path.of("root.tar");
+  Path outputFile = Path.of("root.tar");
 
   @Option(
       names = "--include",
       paramLabel = "PACKAGES",
       split = ",",
       description = "Add these packages.")
-  List<String> include = List.of();
+  List<String> extraPackages = List.of();
 
   @Option(names = "--minimal", description = "Leave out compilers, Python and libraries.")
   boolean minimal;
@@ -56,14 +56,14 @@ final class LegacyRootfsCommand extends ProgramCommand {
       names = "--debs",
       paramLabel = "DIR",
       description = "Install the package files that an earlier run kept.")
-  String debs = "";
+  String debDirectory = "";
 
   @Option(
       names = "--sde",
       paramLabel = "TIME",
       converter = SourceDateEpochConverter.class,
       description = "Set SOURCE_DATE_EPOCH.")
-  Optional<Long> epoch = Optional.empty();
+  Optional<Long> sourceDateEpoch = Optional.empty();
 
   @Option(
       names = {"-v", "--verbose"},
@@ -82,18 +82,20 @@ final class LegacyRootfsCommand extends ProgramCommand {
         "unknown distribution '" + distribution + "'",
         Hint.of("use debian"));
     throwUsageIf(
-        !suite.matches(NAME),
+        !suite.matches(DEBIAN_NAME_REGEX),
         "'" + suite + "' is not a suite",
         Hint.of("name one such as bookworm"));
-    include.forEach(name ->
+    extraPackages.forEach(name ->
         throwUsageIf(
-            !name.matches(NAME), "'" + name + "' is not a package", Hint.of("correct --include")));
+            !name.matches(DEBIAN_NAME_REGEX),
+            "'" + name + "' is not a package",
+            Hint.of("correct --include")));
     throwUsageIf(
-        !debs.isEmpty() && (minimal || !include.isEmpty()),
+        !debDirectory.isEmpty() && (minimal || !extraPackages.isEmpty()),
         "--debs already names the packages",
         Hint.of("leave out --include and --minimal"));
     if (!quiet) {
-      console.note(Message.of("running mmdebstrap; this can take minutes"));
+      console.printMessage(Message.of("running mmdebstrap; this can take minutes"));
     }
     List<String> command =
         List.of(
@@ -101,14 +103,14 @@ final class LegacyRootfsCommand extends ProgramCommand {
             "-I",
             "-",
             suite,
-            output.toString(),
-            String.join(" ", include),
+            outputFile.toString(),
+            String.join(" ", extraPackages),
             minimal ? "minimal" : "",
-            debs,
-            epoch.map(String::valueOf).orElse(""));
+            debDirectory,
+            sourceDateEpoch.map(String::valueOf).orElse(""));
     String script = ClasspathResources.text("apps/cli/legacy/legacy_root.py");
     try (InterruptSignalHandler _ = new InterruptSignalHandler(console)) {
-      ChildProcess.ProcessResult ended =
+      ChildProcess.ProcessResult processResult =
           new ChildProcess(
                   command,
                   console.environment(),
@@ -116,13 +118,13 @@ final class LegacyRootfsCommand extends ProgramCommand {
                   script,
                   Duration.ofHours(6))
               .run();
-      if (verbose || ended.exitCode() != 0) {
-        ended.stderr().lines().forEach(console::status);
+      if (verbose || processResult.exitCode() != 0) {
+        processResult.stderr().lines().forEach(console::status);
       }
       if (!quiet) {
-        console.lines(ended.stdout());
+        console.printLines(processResult.stdout());
       }
-      return ended.exitCode();
+      return processResult.exitCode();
     } catch (IOException | TimeoutException e) {
       console.error(
           Message.of("no root was made (" + e.getMessage() + "); it needs python3 and mmdebstrap"));

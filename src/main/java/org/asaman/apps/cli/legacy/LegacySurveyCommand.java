@@ -49,21 +49,21 @@ import tools.jackson.databind.node.ObjectNode;
       "1:an index or a tool did not answer"
     })
 final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
-  LegacySurveyCommand(LegacyCommandForwarder program) {
-    super(program);
+  LegacySurveyCommand(LegacyCommandForwarder forwarder) {
+    super(forwarder);
   }
 
   @Parameters(paramLabel = "LIST", description = "A file with one project name on each line.")
-  Path list = Path.of("");
+  Path projectListFile = Path.of("");
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description = "Write the reports and recipes here (default: survey).")
-  Path output = Path.of("survey");
+  Path outputDirectory = Path.of("survey");
 
   @Option(names = "--most", paramLabel = "N", description = "Verify up to N projects.")
-  int most = Integer.MAX_VALUE;
+  int maxProjects = Integer.MAX_VALUE;
 
   @Option(names = "--title", paramLabel = "TEXT", description = "The title of the page.")
   String title = "";
@@ -71,136 +71,147 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
   /// The releases that the first run chose; later runs keep them.
   ///
   /// @param list the digest of what was asked for
-  record Plan(String schema, String list, List<String> wheels, List<Skipped> skipped) {
-    Plan {
+  record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
+    SurveyPlan {
       wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();
       skipped = List.copyOf(skipped);
     }
   }
 
-  record Skipped(String name, String why) {}
+  record SkippedProject(String name, String why) {}
 
   @Override
-  public Optional<Path> project() {
+  public Optional<Path> settingsLookupPath() {
     return Optional.of(Path.of("pyproject.toml"));
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    throwUsageIf(most < 1, "--most " + most + " is too few", Hint.of("use 1 or more"));
-    Plan plan = plan(names());
+    throwUsageIf(
+        maxProjects < 1, "--most " + maxProjects + " is too few", Hint.of("use 1 or more"));
+    SurveyPlan plan = loadOrCreatePlan(readProjectNames());
     List<String> arguments = new ArrayList<>(plan.wheels());
-    if (kind.isEmpty()) {
+    if (wheelKind.isEmpty()) {
       arguments.add("--wheels=pure");
     }
-    VerificationReport empty =
+    VerificationReport emptyReport =
         VerificationReport.of(new VerificationRunResult(List.of(), VerificationCoverage.NONE));
     ObjectNode report =
         (ObjectNode)
-            JsonMapper.shared().readTree(VerificationJsonFormatter.of(AsamanVersion.text(), empty));
+            JsonMapper.shared()
+                .readTree(
+                    VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), emptyReport));
     if (!plan.wheels().isEmpty()) {
-      Verified verified = verify(arguments, output.resolve("recipes"));
-      if (verified.report().isEmpty()) {
-        return verified.exitCode();
+      VerifyOutcome outcome = runVerify(arguments, outputDirectory.resolve("recipes"));
+      if (outcome.report().isEmpty()) {
+        return outcome.exitCode();
       }
-      report = verified.report().get();
+      report = outcome.report().get();
     }
     report.set("skipped", JsonMapper.shared().valueToTree(plan.skipped()));
-    ReportFileWriter.write(output.resolve("survey.json"), graded(report), "--output");
-    Path page = output.resolve("index.html");
-    ReportFileWriter.write(
-        page, HtmlReportFormatter.of(report.put("title", title).toString()), "--output");
-    if (!common.quiet) {
-      console.line("the report is " + page);
+    ReportFileWriter.writeFile(
+        outputDirectory.resolve("survey.json"), formatLegacyReport(report), "--output");
+    Path htmlFile = outputDirectory.resolve("index.html");
+    ReportFileWriter.writeFile(
+        htmlFile, HtmlReportFormatter.render(report.put("title", title).toString()), "--output");
+    if (!commonOptions.quiet) {
+      console.printLine("the report is " + htmlFile);
     }
     return report.path("causes").has("no-answer") ? ExitCode.FAILED : ExitCode.OK;
   }
 
-  private List<ProjectName> names() {
+  private List<ProjectName> readProjectNames() {
     Set<ProjectName> names = new LinkedHashSet<>();
-    int number = 0;
+    int lineNumber = 0;
     try {
-      for (String line : Files.readAllLines(list)) {
-        number++;
+      for (String line : Files.readAllLines(projectListFile)) {
+        lineNumber++;
         String name = line.replaceFirst("#.*", "").strip();
         if (!name.isEmpty()) {
           names.add(ProjectName.of(name));
         }
       }
     } catch (IOException e) {
-      throw AsamanException.unreadable(list, e);
+      throw AsamanException.unreadable(projectListFile, e);
     } catch (IllegalArgumentException e) {
-      throw new LineLocation(list.toString(), number)
+      throw new LineLocation(projectListFile.toString(), lineNumber)
           .error(String.valueOf(e.getMessage()), Hint.of("write one project name on each line"));
     }
-    throwUsageIf(names.isEmpty(), list + " names no project", Hint.of("write one on each line"));
+    throwUsageIf(
+        names.isEmpty(), projectListFile + " names no project", Hint.of("write one on each line"));
     return List.copyOf(names);
   }
 
-  private Plan plan(List<ProjectName> names) throws InterruptedException {
-    String key = Digest.ofUtf8(most + "\n" + names).hash();
-    Path file = output.resolve("plan.json");
+  private SurveyPlan loadOrCreatePlan(List<ProjectName> names) throws InterruptedException {
+    String inputHash = Digest.ofUtf8(maxProjects + "\n" + names).hash();
+    Path file = outputDirectory.resolve("plan.json");
     try {
-      Files.createDirectories(output);
-      Plan earlier = JsonMapper.shared().readValue(file, Plan.class);
-      if (earlier != null && key.equals(earlier.list())) {
-        return earlier;
+      Files.createDirectories(outputDirectory);
+      SurveyPlan savedPlan = JsonMapper.shared().readValue(file, SurveyPlan.class);
+      if (savedPlan != null && inputHash.equals(savedPlan.list())) {
+        return savedPlan;
       }
     } catch (JacksonException _) {
       // There is no usable plan yet.
     } catch (IOException e) {
-      throw AsamanException.badFile(output, "cannot be made", e, Hint.of("name another --output"));
+      throw AsamanException.badFile(
+          outputDirectory, "cannot be made", e, Hint.of("name another --output"));
     }
-    BuildRequest request = common.request(List.of(), RemoteServerOptions.NONE);
-    Plan plan =
-        engine(
-            common,
-            (service, progress) -> choose(names, key, service.sdistIndex(request, progress)));
-    ReportFileWriter.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
+    BuildRequest request = commonOptions.createRequest(List.of(), RemoteServerOptions.NONE);
+    SurveyPlan plan =
+        runWithBuildService(
+            commonOptions,
+            (service, progress) ->
+                selectReleases(names, inputHash, service.sdistIndex(request, progress)));
+    ReportFileWriter.writeFile(
+        file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
     return plan;
   }
 
-  private Plan choose(List<ProjectName> names, String key, PackageIndexClient index) {
-    List<String> wheels = new ArrayList<>();
-    List<Skipped> skipped = new ArrayList<>();
+  private SurveyPlan selectReleases(
+      List<ProjectName> names, String inputHash, PackageIndexClient index) {
+    List<String> releases = new ArrayList<>();
+    List<SkippedProject> skippedProjects = new ArrayList<>();
     for (ProjectName name : names) {
-      if (wheels.size() < most) {
-        newest(name, index)
+      if (releases.size() < maxProjects) {
+        findNewestVerifiableRelease(name, index)
             .ifPresentOrElse(
-                release -> wheels.add(release.toString()),
+                release -> releases.add(release.toString()),
                 () ->
-                    skipped.add(
-                        new Skipped(
+                    skippedProjects.add(
+                        new SkippedProject(
                             name.value(), "has no newest release with source and such a wheel")));
       }
     }
-    return new Plan("asaman/survey-plan/1", key, wheels, skipped);
+    return new SurveyPlan("asaman/survey-plan/1", inputHash, releases, skippedProjects);
   }
 
-  private Optional<Release> newest(ProjectName name, PackageIndexClient index) {
+  private Optional<Release> findNewestVerifiableRelease(
+      ProjectName name, PackageIndexClient index) {
     List<DistributionFile> files =
         index.findProject(name).stream()
             .flatMap(project -> project.files().stream())
             .filter(file -> file.yanked().isEmpty())
             .toList();
-    var newest =
+    var newestVersion =
         files.stream()
             .flatMap(file -> file.version(name).stream())
             .filter(version -> !version.isPrerelease())
             .max(Comparator.naturalOrder());
-    List<DistributionFile> own =
-        files.stream().filter(file -> file.version(name).equals(newest)).toList();
-    return own.stream().anyMatch(this::isMeant) && !own.stream().allMatch(DistributionFile::isWheel)
-        ? newest.map(version -> new Release(name, version))
+    List<DistributionFile> releaseFiles =
+        files.stream().filter(file -> file.version(name).equals(newestVersion)).toList();
+    return releaseFiles.stream().anyMatch(this::isRequestedWheelKind)
+            && !releaseFiles.stream().allMatch(DistributionFile::isWheel)
+        ? newestVersion.map(version -> new Release(name, version))
         : Optional.empty();
   }
 
-  private boolean isMeant(DistributionFile file) {
-    boolean pure = file.filename().endsWith("-none-any.whl");
-    return switch (kind.orElse(PublishedDistributionFetcher.Kind.PURE)) {
+  private boolean isRequestedWheelKind(DistributionFile file) {
+    boolean isPure = file.filename().endsWith("-none-any.whl");
+    return switch (wheelKind.orElse(PublishedDistributionFetcher.WheelFilter.PURE)) {
       case BEST -> file.isWheel();
-      case PURE -> pure;
-      case NATIVE -> file.isWheel() && !pure;
+      case PURE -> isPure;
+      case NATIVE -> file.isWheel() && !isPure;
     };
   }
 }

@@ -27,43 +27,49 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// Shows the findings of one package after another, and asks what to do with them.
 public final class AcceptFindingsPrompt {
   private final Console console;
-  private final BufferedReader keyboard;
-  private boolean ended;
+  private final BufferedReader inputReader;
+  private boolean hasQuit;
 
-  public AcceptFindingsPrompt(Console console, BufferedReader keyboard) {
+  public AcceptFindingsPrompt(Console console, BufferedReader inputReader) {
     this.console = console;
-    this.keyboard = keyboard;
+    this.inputReader = inputReader;
   }
 
   /// Whether the user has quit, or the input has ended.
-  public boolean hasEnded() {
-    return ended;
+  public boolean hasQuit() {
+    return hasQuit;
   }
 
   /// What can be accepted of one package.
-  public record Question(ProjectName name, VerificationReport report, List<PolicyViolation> open) {
-    public static Optional<Question> about(VerificationReport report) {
-      return Optional.of(AcceptedFindingsUpdatePlanner.open(report.run().entries()))
-          .filter(open -> !open.isEmpty())
-          .map(open ->
-              new Question(
+  public record PackageFindings(
+      ProjectName name, VerificationReport report, List<PolicyViolation> unacceptedFindings) {
+    public static Optional<PackageFindings> fromReport(VerificationReport report) {
+      return Optional.of(
+              AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+                  report.run().evaluatedWheels()))
+          .filter(unacceptedFindings -> !unacceptedFindings.isEmpty())
+          .map(unacceptedFindings ->
+              new PackageFindings(
                   ProjectName.of(report.run().results().getFirst().artifact().name()),
                   report,
-                  open));
+                  unacceptedFindings));
     }
 
-    public List<AcceptedFinding> accept(String reason) {
-      return open.stream().map(one -> one.accept(name, reason)).toList();
+    public List<AcceptedFinding> acceptAll(String reason) {
+      return unacceptedFindings.stream()
+          .map(violation -> violation.toAcceptedFinding(name, reason))
+          .toList();
     }
 
     /// The rules and causes of its findings. What starts with Python is a kind of its own.
-    Set<List<?>> kind() {
-      return open.stream()
-          .<List<?>>map(one ->
+    Set<List<?>> similarityKey() {
+      return unacceptedFindings.stream()
+          .<List<?>>map(violation ->
               List.of(
-                  one.id(),
-                  one.finding()
-                      .filter(file -> file.role() == FileExecutionRisk.STARTUP)
+                  violation.id(),
+                  violation
+                      .finding()
+                      .filter(finding -> finding.executionRisk() == FileExecutionRisk.STARTUP)
                       .isPresent()))
           .collect(Collectors.toSet());
     }
@@ -71,114 +77,134 @@ public final class AcceptFindingsPrompt {
 
   /// Returns all decisions.
   ///
-  /// @param keep gets those of each answer at once
-  public List<AcceptedFinding> ask(List<Question> questions, Consumer<List<AcceptedFinding>> keep) {
-    List<AcceptedFinding> all = new ArrayList<>();
-    List<Question> left = new ArrayList<>(questions);
-    while (!left.isEmpty() && !ended) {
-      Question next = left.removeFirst();
-      List<AcceptedFinding> answer =
-          ask(
-              next,
-              (questions.size() - left.size()) + " of " + questions.size(),
-              left.stream().filter(other -> other.kind().equals(next.kind())).toList());
-      Set<ProjectName> answered =
-          answer.stream().map(AcceptedFinding::name).collect(Collectors.toSet());
-      left.removeIf(other -> answered.contains(other.name()));
-      keep.accept(answer);
-      all.addAll(answer);
+  /// @param onAccepted gets those of each answer at once
+  public List<AcceptedFinding> promptForPackages(
+      List<PackageFindings> packages, Consumer<List<AcceptedFinding>> onAccepted) {
+    List<AcceptedFinding> allAccepted = new ArrayList<>();
+    List<PackageFindings> remainingPackages = new ArrayList<>(packages);
+    while (!remainingPackages.isEmpty() && !hasQuit) {
+      PackageFindings currentPackage = remainingPackages.removeFirst();
+      List<AcceptedFinding> acceptedFindings =
+          promptForPackage(
+              currentPackage,
+              (packages.size() - remainingPackages.size()) + " of " + packages.size(),
+              remainingPackages.stream()
+                  .filter(otherPackage ->
+                      otherPackage.similarityKey().equals(currentPackage.similarityKey()))
+                  .toList());
+      Set<ProjectName> acceptedPackageNames =
+          acceptedFindings.stream().map(AcceptedFinding::name).collect(Collectors.toSet());
+      remainingPackages.removeIf(
+          otherPackage -> acceptedPackageNames.contains(otherPackage.name()));
+      onAccepted.accept(acceptedFindings);
+      allAccepted.addAll(acceptedFindings);
     }
-    return all;
+    return allAccepted;
   }
 
-  private List<AcceptedFinding> ask(Question question, String place, List<Question> alike) {
-    ProjectName name = question.name();
-    List<PolicyViolation> open = new ArrayList<>(question.open());
-    List<AcceptedFinding> decided = new ArrayList<>();
+  private List<AcceptedFinding> promptForPackage(
+      PackageFindings packageFindings,
+      String progressLabel,
+      List<PackageFindings> similarPackages) {
+    ProjectName name = packageFindings.name();
+    List<PolicyViolation> unacceptedFindings =
+        new ArrayList<>(packageFindings.unacceptedFindings());
+    List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     console.status("");
-    show(question, false);
-    while (!open.isEmpty() && !ended) {
-      Optional<String> pattern = suggestion(open);
+    printFindings(packageFindings, false);
+    while (!unacceptedFindings.isEmpty() && !hasQuit) {
+      Optional<String> pattern = suggestPathPattern(unacceptedFindings);
       String answer =
-          read(
+          readAnswer(
               "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
                   .formatted(
-                      place,
+                      progressLabel,
                       name,
-                      ProblemFormatter.pluralize(open.size(), "finding"),
+                      ProblemFormatter.pluralize(unacceptedFindings.size(), "finding"),
                       pattern.isPresent() ? "accept a [p]attern, " : "",
-                      alike.isEmpty()
+                      similarPackages.isEmpty()
                           ? ""
-                          : "accept all " + (alike.size() + 1) + " of this [k]ind, "));
+                          : "accept all " + (similarPackages.size() + 1) + " of this [k]ind, "));
       switch (answer.toLowerCase(Locale.ROOT)) {
-        case "a", "accept" -> decided.addAll(accept(name, open, List.of()));
-        case "k", "kind" -> decided.addAll(accept(name, open, alike));
-        case "s", "skip" -> open.clear();
-        case "l", "all", "show", "show all" -> show(question, true);
+        case "a", "accept" ->
+            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedFindings, List.of()));
+        case "k", "kind" ->
+            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedFindings, similarPackages));
+        case "s", "skip" -> unacceptedFindings.clear();
+        case "l", "all", "show", "show all" -> printFindings(packageFindings, true);
         case "p", "pattern" ->
-            pattern.ifPresent(offer -> decided.addAll(pattern(name, offer, open)));
-        case "q", "quit" -> ended = true;
+            pattern.ifPresent(suggestedPattern ->
+                acceptedFindings.addAll(
+                    promptAndAcceptPattern(name, suggestedPattern, unacceptedFindings)));
+        case "q", "quit" -> hasQuit = true;
         default -> {}
       }
     }
-    return decided;
+    return acceptedFindings;
   }
 
-  private void show(Question question, boolean whole) {
-    new VerificationTextFormatter(console::status, true, whole).print(question.report());
+  private void printFindings(PackageFindings packageFindings, boolean verbose) {
+    new VerificationTextFormatter(console::status, true, verbose).print(packageFindings.report());
   }
 
   /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
-  private List<AcceptedFinding> accept(
-      ProjectName name, List<PolicyViolation> open, List<Question> others) {
-    others.forEach(other -> show(other, false));
-    List<AcceptedFinding> decided = new ArrayList<>();
-    reason()
+  private List<AcceptedFinding> promptAndAcceptAll(
+      ProjectName name,
+      List<PolicyViolation> unacceptedFindings,
+      List<PackageFindings> similarPackages) {
+    similarPackages.forEach(otherPackage -> printFindings(otherPackage, false));
+    List<AcceptedFinding> acceptedFindings = new ArrayList<>();
+    promptForReason()
         .ifPresent(reason -> {
-          open.forEach(one -> decided.add(one.accept(name, reason)));
-          open.clear();
-          others.forEach(other -> decided.addAll(other.accept(reason)));
+          unacceptedFindings.forEach(
+              violation -> acceptedFindings.add(violation.toAcceptedFinding(name, reason)));
+          unacceptedFindings.clear();
+          similarPackages.forEach(
+              otherPackage -> acceptedFindings.addAll(otherPackage.acceptAll(reason)));
         });
-    return decided;
+    return acceptedFindings;
   }
 
   /// The folder and suffix of the first added file.
-  private static Optional<String> suggestion(List<PolicyViolation> open) {
-    return open.stream()
-        .filter(PolicyViolation::allowsPattern)
-        .flatMap(one ->
-            one.subject() instanceof AcceptedFinding.File(String path, String sha256, String source)
+  private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedFindings) {
+    return unacceptedFindings.stream()
+        .filter(PolicyViolation::canBeAcceptedByGlob)
+        .flatMap(violation ->
+            violation.subject()
+                        instanceof AcceptedFinding.File(String path, String sha256, String source)
                     && !sha256.isEmpty()
                 ? Stream.of(
                     source.isEmpty() && path.matches(".*/[^/]+\\.[^/]+")
-                        ? ArchiveMemberPaths.folder(path)
-                            + ArchiveMemberPaths.name(path).replaceFirst("^.*\\.", "*.")
+                        ? ArchiveMemberPaths.parentDirectory(path)
+                            + ArchiveMemberPaths.fileName(path).replaceFirst("^.*\\.", "*.")
                         : path)
                 : Stream.empty())
         .findFirst();
   }
 
   /// Takes what the pattern covers off the list.
-  private List<AcceptedFinding> pattern(
-      ProjectName name, String offer, List<PolicyViolation> open) {
+  private List<AcceptedFinding> promptAndAcceptPattern(
+      ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedFindings) {
     console.status(
         "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
-    String text = read("Pattern [" + offer + "]: ");
+    String text = readAnswer("Pattern [" + suggestedPattern + "]: ");
     try {
-      PathGlob pattern = new PathGlob(text.isEmpty() ? offer : text);
-      List<PolicyViolation> covered = open.stream().filter(one -> one.matches(pattern)).toList();
+      PathGlob pattern = new PathGlob(text.isEmpty() ? suggestedPattern : text);
+      List<PolicyViolation> matchingFindings =
+          unacceptedFindings.stream().filter(violation -> violation.matches(pattern)).toList();
       console.status(
           "It covers "
-              + covered.size()
+              + matchingFindings.size()
               + " of "
-              + ProblemFormatter.pluralize(open.size(), "finding")
+              + ProblemFormatter.pluralize(unacceptedFindings.size(), "finding")
               + ".");
-      Optional<String> reason = covered.isEmpty() || ended ? Optional.empty() : reason();
+      Optional<String> reason =
+          matchingFindings.isEmpty() || hasQuit ? Optional.empty() : promptForReason();
       if (reason.isEmpty()) {
         return List.of();
       }
-      open.removeAll(new HashSet<>(covered));
-      return covered.stream()
+      unacceptedFindings.removeAll(new HashSet<>(matchingFindings));
+      return matchingFindings.stream()
           .map(PolicyViolation::check)
           .distinct()
           .map(check ->
@@ -191,16 +217,16 @@ public final class AcceptFindingsPrompt {
     }
   }
 
-  private Optional<String> reason() {
-    return Optional.of(read("Reason (empty to go back): "))
+  private Optional<String> promptForReason() {
+    return Optional.of(readAnswer("Reason (empty to go back): "))
         .filter(VerificationConfig::isValidReason);
   }
 
-  private String read(String question) {
-    console.prompt(question);
+  private String readAnswer(String prompt) {
+    console.printPrompt(prompt);
     try {
-      String line = keyboard.readLine();
-      ended |= line == null;
+      String line = inputReader.readLine();
+      hasQuit |= line == null;
       return line == null ? "" : line.strip();
     } catch (IOException e) {
       throw AsamanException.unreadable("the terminal", e);

@@ -7,11 +7,11 @@ public final class AsamanVersion {
   private AsamanVersion() {}
 
   /// Such as `asaman 1.0.0`.
-  public static String text() {
-    return "asaman " + number();
+  public static String nameAndVersion() {
+    return "asaman " + versionNumber();
   }
 
-  public static String number() {
+  public static String versionNumber() {
     return ClasspathResources.text("apps/cli/terminal/version.properties")
         .strip()
         .substring("version=".length());

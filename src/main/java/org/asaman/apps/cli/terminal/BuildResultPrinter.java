@@ -19,22 +19,24 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
 /// What a run of builds came to: the problems, a table, and the same as JSON.
-public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> json) {
+public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> jsonFile) {
 
   /// Prints and writes the outcomes and gives the exit code.
-  public int of(BuildResult result) {
+  public int printResult(BuildResult result) {
     List<Problem> problems =
         result.outcomes().stream()
-            .flatMap(o ->
-                o instanceof PackageBuildOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .flatMap(outcome ->
+                outcome instanceof PackageBuildOutcome.Failed failure
+                    ? Stream.of(failure.problem())
+                    : Stream.empty())
             .distinct()
             .toList();
     problems.forEach(problem -> console.problem(problem));
     if (!quiet) {
-      table(result.interpreterResults());
-      summarize(result.outcomes());
+      printTable(result.interpreterResults());
+      printWheelNotes(result.outcomes());
     }
-    json.ifPresent(file -> write(result, file));
+    jsonFile.ifPresent(file -> writeJsonReport(result, file));
     for (Problem problem : problems) {
       if (problem.rootCause() instanceof Problem.Bug bug) {
         throw bug.cause(); // with all else said, it is reported as one
@@ -43,12 +45,12 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void summarize(List<PackageBuildOutcome> outcomes) {
+  private void printWheelNotes(List<PackageBuildOutcome> outcomes) {
     outcomes.stream()
-        .flatMap(one ->
-            switch (one) {
+        .flatMap(outcome ->
+            switch (outcome) {
               case PackageBuildOutcome.Wheel wheel ->
-                  lacks(wheel)
+                  findMissingFiles(wheel)
                       .map(paths ->
                           wheel.subject()
                               + " lacks files of its published wheel: "
@@ -59,45 +61,45 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
               case PackageBuildOutcome.Failed _ -> Stream.empty();
             })
         .distinct()
-        .forEach(console::line);
+        .forEach(console::printLine);
   }
 
-  private static Optional<List<String>> lacks(PackageBuildOutcome.Wheel wheel) {
+  private static Optional<List<String>> findMissingFiles(PackageBuildOutcome.Wheel wheel) {
     return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
   }
 
   /// The interpreters are named where there are several.
-  private void table(List<BuildResult.InterpreterResult> runs) {
+  private void printTable(List<BuildResult.InterpreterResult> runs) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PYTHON", "PACKAGE", "VERSION", "WHEEL", "SHA256", "TIME", "RESULT"));
     for (BuildResult.InterpreterResult run : runs) {
-      run.outcomes().forEach(outcome -> rows.add(row(run.interpreter().version(), outcome)));
+      run.outcomes().forEach(outcome -> rows.add(formatRow(run.interpreter().version(), outcome)));
     }
     if (runs.size() < 2) {
       rows.replaceAll(row -> row.subList(1, row.size()));
     }
-    console.table(rows);
+    console.printTable(rows);
   }
 
-  private static List<String> row(String python, PackageBuildOutcome outcome) {
+  private static List<String> formatRow(String pythonVersion, PackageBuildOutcome outcome) {
     return switch (outcome) {
       case PackageBuildOutcome.Wheel wheel ->
           List.of(
-              python,
+              pythonVersion,
               wheel.name(),
               wheel.version(),
               String.valueOf(wheel.file().getFileName()),
               wheel.digest().hash().substring(0, 12),
-              LiveProgressDisplay.time(wheel.time().toNanos()),
+              LiveProgressDisplay.formatDuration(wheel.time().toNanos()),
               (wheel.cached() ? "cached" : "built")
-                  + lacks(wheel)
+                  + findMissingFiles(wheel)
                       .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
                       .orElse("")
                   + wheel
                       .checks()
                       .load()
-                      .map(load ->
-                          switch (load.status()) {
+                      .map(loadResult ->
+                          switch (loadResult.status()) {
                             case LOADS -> "";
                             case NOT_TRIED -> ", not tried";
                             case FAILS -> ", does not load";
@@ -109,39 +111,39 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
               Digest digest,
               Duration time) ->
           List.of(
-              python,
+              pythonVersion,
               release.name().value(),
               release.version().toString(),
               String.valueOf(file.getFileName()),
               digest.hash().substring(0, 12),
-              LiveProgressDisplay.time(time.toNanos()),
+              LiveProgressDisplay.formatDuration(time.toNanos()),
               "published");
-      case PackageBuildOutcome.Failed failed -> {
-        String[] words = failed.subject().split(" ", 2);
+      case PackageBuildOutcome.Failed failure -> {
+        String[] nameAndVersion = failure.subject().split(" ", 2);
         yield List.of(
-            python,
-            words[0],
-            words.length > 1 ? words[1] : "",
+            pythonVersion,
+            nameAndVersion[0],
+            nameAndVersion.length > 1 ? nameAndVersion[1] : "",
             "",
             "",
-            LiveProgressDisplay.time(failed.time().toNanos()),
+            LiveProgressDisplay.formatDuration(failure.time().toNanos()),
             "failed");
       }
     };
   }
 
-  private void write(BuildResult result, Path file) {
+  private void writeJsonReport(BuildResult result, Path file) {
     List<Map<String, Object>> wheels =
         result.interpreterResults().stream()
-            .flatMap(run -> run.outcomes().stream().map(outcome -> entry(run, outcome)))
+            .flatMap(run -> run.outcomes().stream().map(outcome -> toJsonEntry(run, outcome)))
             .toList();
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", "asaman/build/1");
     document.put("wheels", wheels);
-    ReportFileWriter.writeJson(console, file, JsonReportFormatter.text(document));
+    ReportFileWriter.writeJson(console, file, JsonReportFormatter.serialize(document));
   }
 
-  private static Map<String, Object> entry(
+  private static Map<String, Object> toJsonEntry(
       BuildResult.InterpreterResult run, PackageBuildOutcome outcome) {
     Map<String, Object> entry = new LinkedHashMap<>();
     switch (outcome) {
@@ -149,23 +151,23 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
         entry.put("name", wheel.name());
         entry.put("version", wheel.version());
         entry.put("result", wheel.cached() ? "cached" : "built");
-        describe(entry, wheel.file(), wheel.digest());
+        putFileDetails(entry, wheel.file(), wheel.digest());
         wheel.checks().lacks().ifPresent(paths -> entry.put("lacks", paths));
         entry.put("lacks-libraries", wheel.checks().lacksLibraries());
         entry.put("copied", wheel.checks().copied());
-        wheel.checks().load().ifPresent(load -> describe(entry, load));
+        wheel.checks().load().ifPresent(loadResult -> putLoadResult(entry, loadResult));
       }
       case PackageBuildOutcome.Published wheel -> {
         entry.put("name", wheel.release().name().value());
         entry.put("version", wheel.release().version().toString());
         entry.put("result", "published");
-        describe(entry, wheel.file(), wheel.digest());
+        putFileDetails(entry, wheel.file(), wheel.digest());
       }
-      case PackageBuildOutcome.Failed failed -> {
-        entry.put("subject", failed.subject());
+      case PackageBuildOutcome.Failed failure -> {
+        entry.put("subject", failure.subject());
         entry.put("result", "failed");
-        entry.put("problem", ProblemFormatter.lines(failed.problem()));
-        failed.load().ifPresent(load -> describe(entry, load));
+        entry.put("problem", ProblemFormatter.lines(failure.problem()));
+        failure.load().ifPresent(loadResult -> putLoadResult(entry, loadResult));
       }
     }
     entry.put("python", run.interpreter().version());
@@ -173,22 +175,22 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     return entry;
   }
 
-  private static void describe(Map<String, Object> entry, Path wheel, Digest digest) {
+  private static void putFileDetails(Map<String, Object> entry, Path wheel, Digest digest) {
     entry.put("filename", String.valueOf(wheel.getFileName()));
     entry.put("sha256", digest.hash());
     entry.put("size", digest.size());
   }
 
-  private static void describe(Map<String, Object> entry, WheelLoadResult load) {
+  private static void putLoadResult(Map<String, Object> entry, WheelLoadResult loadResult) {
     entry.put(
         "load",
         new TreeMap<>(
             Map.of(
                 "status",
-                load.status().jsonName(),
+                loadResult.status().jsonName(),
                 "reason",
-                load.reason(),
+                loadResult.reason(),
                 "imported",
-                load.imported())));
+                loadResult.imported())));
   }
 }

@@ -14,20 +14,20 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// The text of `--help`: what a command does, its options by purpose, and examples.
 ///
-/// @param all also shows what few need
-public record CommandHelpFormatter(CommandSpec command, boolean all) {
+/// @param showAllOptions also shows what few need
+public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) {
   /// What options are for, as their `order`; those of the command itself have none.
-  public static final int BUILD = 1;
+  public static final int BUILD_SECTION = 1;
 
-  public static final int INDEX = 2;
-  public static final int GENERAL = 3;
+  public static final int INDEX_SECTION = 2;
+  public static final int GENERAL_SECTION = 3;
 
   /// Only `--help-all` shows these.
-  public static final int RARE = 4;
+  public static final int ADVANCED_SECTION = 4;
 
-  public static final int SERVER = 5;
+  public static final int SERVER_SECTION = 5;
 
-  private static final List<String> PURPOSES =
+  private static final List<String> SECTION_HEADINGS =
       List.of(
           "Options",
           "Build options",
@@ -37,7 +37,7 @@ public record CommandHelpFormatter(CommandSpec command, boolean all) {
           "Options for build servers");
 
   /// The options in the short help of a command that has too many for one screen.
-  private static final Map<String, Set<String>> USUAL =
+  private static final Map<String, Set<String>> SHORT_HELP_OPTIONS =
       Map.of(
           "sync",
           Set.of(
@@ -81,8 +81,8 @@ public record CommandHelpFormatter(CommandSpec command, boolean all) {
               "--html",
               "--verbose"));
 
-  static final int WIDTH = 80;
-  private static final int NAMES = 24;
+  static final int MAX_LINE_WIDTH = 80;
+  private static final int NAME_COLUMN_WIDTH = 24;
 
   @Override
   public String toString() {
@@ -90,87 +90,96 @@ public record CommandHelpFormatter(CommandSpec command, boolean all) {
     StringBuilder text = new StringBuilder();
     Stream.of(usage.header(), usage.description())
         .filter(lines -> lines.length > 0)
-        .forEach(lines -> text.append(wrapped(String.join(" ", lines), 0)).append("\n\n"));
+        .forEach(lines -> text.append(wrapText(String.join(" ", lines), 0)).append("\n\n"));
     text.append("Usage: ").append(String.join("\n       ", usage.customSynopsis())).append("\n");
     Map<String, String> arguments = new LinkedHashMap<>();
     command.positionalParameters().stream()
         .filter(argument -> !argument.hidden())
         .forEach(argument ->
             arguments.put(argument.paramLabel(), String.join(" ", argument.description())));
-    append(text, "Arguments", arguments);
+    appendSection(text, "Arguments", arguments);
     Map<String, String> commands = new LinkedHashMap<>();
     command
         .subcommands()
         .forEach((name, subcommand) ->
             commands.put(name, subcommand.getCommandSpec().usageMessage().header()[0]));
-    append(text, "Commands", commands);
-    Set<String> usual = USUAL.getOrDefault(command.name(), Set.of());
-    if (all || usual.isEmpty()) {
-      IntStream.range(0, all ? PURPOSES.size() : RARE)
-          .forEach(purpose ->
-              append(
+    appendSection(text, "Commands", commands);
+    Set<String> shortHelpOptions = SHORT_HELP_OPTIONS.getOrDefault(command.name(), Set.of());
+    if (showAllOptions || shortHelpOptions.isEmpty()) {
+      IntStream.range(0, showAllOptions ? SECTION_HEADINGS.size() : ADVANCED_SECTION)
+          .forEach(section ->
+              appendSection(
                   text,
-                  PURPOSES.get(purpose),
-                  options(option -> Math.max(0, option.order()) == purpose)));
+                  SECTION_HEADINGS.get(section),
+                  describeOptions(option -> Math.max(0, option.order()) == section)));
     } else {
-      append(text, PURPOSES.getFirst(), options(option -> usual.contains(option.longestName())));
+      appendSection(
+          text,
+          SECTION_HEADINGS.getFirst(),
+          describeOptions(option -> shortHelpOptions.contains(option.longestName())));
     }
-    if (all) {
-      append(text, "Exit codes", usage.exitCodeList());
+    if (showAllOptions) {
+      appendSection(text, "Exit codes", usage.exitCodeList());
     }
     if (usage.footer().length > 0) {
       text.append("\nExamples:\n");
       Stream.of(usage.footer()).forEach(line -> text.append("  ").append(line).append('\n'));
     }
-    if (!all && command.options().stream().anyMatch(option -> option.order() >= RARE)) {
+    if (!showAllOptions
+        && command.options().stream().anyMatch(option -> option.order() >= ADVANCED_SECTION)) {
       text.append("\nFor more options, see ").append(command.qualifiedName());
       text.append(" --help-all.\n");
     }
     return text.toString();
   }
 
-  private Map<String, String> options(Predicate<OptionSpec> wanted) {
+  private Map<String, String> describeOptions(Predicate<OptionSpec> filter) {
     return command.options().stream()
-        .filter(option -> !option.hidden() && wanted.test(option))
+        .filter(option -> !option.hidden() && filter.test(option))
         .collect(
             Collectors.toMap(
-                CommandHelpFormatter::names,
+                CommandHelpFormatter::formatOptionNames,
                 option -> String.join(" ", option.description()),
                 (first, _) -> first,
                 LinkedHashMap::new));
   }
 
   /// Its short name and the first of its long ones, with the value that it takes.
-  private static String names(OptionSpec option) {
+  private static String formatOptionNames(OptionSpec option) {
     String names =
         Stream.of(
                 Stream.of(option.names()).filter(name -> !name.startsWith("--")),
                 Stream.of(option.names()).filter(name -> name.startsWith("--")))
-            .flatMap(some -> some.limit(1))
+            .flatMap(aliases -> aliases.limit(1))
             .collect(Collectors.joining(", "));
-    String value =
+    String valueLabel =
         option.arity().min() == 0 ? " [" + option.paramLabel() + "]" : " " + option.paramLabel();
     return (names.startsWith("--") ? "    " + names : names)
-        + (option.arity().max() == 0 ? "" : value);
+        + (option.arity().max() == 0 ? "" : valueLabel);
   }
 
-  private static void append(StringBuilder text, String heading, Map<String, String> rows) {
+  private static void appendSection(StringBuilder text, String heading, Map<String, String> rows) {
     if (rows.isEmpty()) {
       return;
     }
-    String indent = " ".repeat(NAMES + 4);
+    String indent = " ".repeat(NAME_COLUMN_WIDTH + 4);
     text.append('\n').append(heading).append(":\n");
-    rows.forEach((name, meaning) ->
+    rows.forEach((name, description) ->
         text.append("  ")
             .append(name)
-            .append(name.length() > NAMES ? "\n" + indent : " ".repeat(NAMES + 2 - name.length()))
-            .append(wrapped(meaning, NAMES + 4))
+            .append(
+                name.length() > NAME_COLUMN_WIDTH
+                    ? "\n" + indent
+                    : " ".repeat(NAME_COLUMN_WIDTH + 2 - name.length()))
+            .append(wrapText(description, NAME_COLUMN_WIDTH + 4))
             .append('\n'));
   }
 
   /// Breaks lines between words only.
-  private static String wrapped(String text, int indent) {
+  private static String wrapText(String text, int indent) {
     List<String> words = List.of(text.split("(?= )"));
-    return String.join("\n" + " ".repeat(indent), LineWrapper.fill(words, WIDTH - indent, "", ""));
+    return String.join(
+        "\n" + " ".repeat(indent),
+        LineWrapper.packIntoLines(words, MAX_LINE_WIDTH - indent, "", ""));
   }
 }

@@ -27,13 +27,13 @@ import picocli.CommandLine.Help.Ansi.Style;
 /// stream, messages and progress on the other.
 ///
 /// Whatever a line holds may come from a hostile archive, page or log, so every line is made
-/// [#printable] here, and nothing else gets hold of the streams.
+/// [#sanitize] here, and nothing else gets hold of the streams.
 public final class Console {
   /// GitHub and others run `::name` at the start of a line of a job's log, and `##[name]` within
   /// one.
-  private static final Pattern COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
+  private static final Pattern CI_LOG_COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
 
-  private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]");
+  private static final Pattern NON_ASCII_CHARACTER = Pattern.compile("[^\\x00-\\x7e]");
 
   /// The terminal's own reads are not tracked, as colours change no result.
   private final Map<String, String> environment;
@@ -41,7 +41,7 @@ public final class Console {
   private final TrackedEnvironmentVariables trackedEnvironment;
   private final PrintStream out;
   private final PrintStream err;
-  private boolean reserved;
+  private boolean isStdoutReserved;
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this.environment = Map.copyOf(environment);
@@ -54,7 +54,7 @@ public final class Console {
     return trackedEnvironment;
   }
 
-  boolean isDumb() {
+  boolean isDumbTerminal() {
     return environment
         .getOrDefault("TERM", OperatingSystem.isWindows() ? "" : "dumb")
         .equals("dumb");
@@ -62,69 +62,72 @@ public final class Console {
 
   /// Whether a terminal may show colours (no-color.org).
   boolean allowsColours() {
-    return environment.getOrDefault("NO_COLOR", "").isEmpty() && !isDumb();
+    return environment.getOrDefault("NO_COLOR", "").isEmpty() && !isDumbTerminal();
   }
 
   /// A line without what a terminal or a CI system would obey.
-  static String printable(String line) {
-    return COMMAND
+  static String sanitize(String line) {
+    return CI_LOG_COMMAND
         .matcher(DisplayTextSanitizer.escape(line))
-        .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
+        .replaceAll(match -> match.group(1) == null ? "\\\\u0023" : match.group(1) + "\\\\u003a");
   }
 
   /// Keeps standard output for a document. Lines and tables then go to standard error.
-  public void reserveOutput() {
-    reserved = true;
+  public void reserveStdout() {
+    isStdoutReserved = true;
   }
 
   /// Prints a document in UTF-8, whatever the locale is.
-  public void document(String text) {
-    text.lines().forEach(line -> out.writeBytes((printable(line) + "\n").getBytes(UTF_8)));
+  public void printDocument(String text) {
+    text.lines().forEach(line -> out.writeBytes((sanitize(line) + "\n").getBytes(UTF_8)));
   }
 
   /// Prints JSON in ASCII. Its escapes keep every value intact.
-  public void json(String text) {
-    document(JsonReportFormatter.escaped(text, NOT_ASCII));
+  public void printJson(String text) {
+    printDocument(JsonReportFormatter.escapeCharacters(text, NON_ASCII_CHARACTER));
   }
 
   /// Prints a line of the result.
-  public void line(String text) {
-    (reserved ? err : out).println(resultPrinter().escapeLine(text));
+  public void printLine(String text) {
+    (isStdoutReserved ? err : out).println(resultPrinter().escapeLine(text));
   }
 
   /// The same, with its end in a style such as `bold,red` where colours are seen; an empty one is
   /// none.
-  public void line(String text, String end, String style) {
-    boolean plain =
+  public void printStyledLine(String text, String styledSuffix, String style) {
+    boolean isUnstyled =
         style.isEmpty()
             || !allowsColours()
             || !new FfmTerminalProvider().isSystemStream(SystemStream.Output);
-    String line = resultPrinter().escapeLine(text + end);
-    boolean isEscaped = !line.equals(text + end);
-    (reserved ? err : out)
-        .println(plain || reserved || isEscaped ? line : styled(text, end, style));
+    String line = resultPrinter().escapeLine(text + styledSuffix);
+    boolean isEscaped = !line.equals(text + styledSuffix);
+    (isStdoutReserved ? err : out)
+        .println(
+            isUnstyled || isStdoutReserved || isEscaped
+                ? line
+                : formatStyled(text, styledSuffix, style));
   }
 
-  public static String styled(String text, String end, String style) {
+  public static String formatStyled(String text, String styledSuffix, String style) {
     IStyle[] styles = Style.parse(style);
-    return printable(text) + Style.on(styles) + printable(end) + Style.reset.on();
+    return sanitize(text) + Style.on(styles) + sanitize(styledSuffix) + Style.reset.on();
   }
 
   /// Prints a result of several lines.
-  public void lines(String text) {
-    text.lines().forEach(this::line);
+  public void printLines(String text) {
+    text.lines().forEach(this::printLine);
   }
 
   /// Prints rows in columns, within 80 characters. The last column is never shortened.
   ///
   /// @param rows the first has the headings; the last column says how each ended
-  void table(List<List<String>> rows) {
-    int last = rows.getFirst().size() - 1;
-    int[] widths = widths(rows);
+  void printTable(List<List<String>> rows) {
+    int lastColumn = rows.getFirst().size() - 1;
+    int[] widths = computeColumnWidths(rows);
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
-      for (int i = 0; i < last; i++) {
-        String cell = shortened(row.get(i), widths[i]);
+      for (int i = 0; i < lastColumn; i++) {
+        String cell = truncateCell(row.get(i), widths[i]);
         line.append(cell).repeat(' ', widths[i] - cell.length() + 2);
       }
       String style =
@@ -134,19 +137,21 @@ public final class Console {
             case "failed", "different", "unbuildable" -> "bold,red";
             default -> "bold";
           };
-      line(line.toString(), row.getLast(), style);
+      printStyledLine(line.toString(), row.getLast(), style);
     }
   }
 
   /// A wheel's name gives way first, as its row repeats the start of it.
-  private static int[] widths(List<List<String>> rows) {
+  private static int[] computeColumnWidths(List<List<String>> rows) {
     List<String> headings = rows.getFirst();
     int[] widths =
         IntStream.range(0, headings.size())
             .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
             .toArray();
     for (int excess =
-            IntStream.of(widths).sum() + 2 * (widths.length - 1) - CommandHelpFormatter.WIDTH;
+            IntStream.of(widths).sum()
+                + 2 * (widths.length - 1)
+                - CommandHelpFormatter.MAX_LINE_WIDTH;
         excess > 0;
         excess--) {
       IntStream.range(0, widths.length - 1)
@@ -160,15 +165,17 @@ public final class Console {
     return widths;
   }
 
-  private static String shortened(String cell, int width) {
-    int start = cell.endsWith(".whl") ? 0 : (width - 3) / 2;
+  private static String truncateCell(String cell, int width) {
+    int prefixLength = cell.endsWith(".whl") ? 0 : (width - 3) / 2;
     return cell.length() <= width
         ? cell
-        : cell.substring(0, start) + "..." + cell.substring(cell.length() - (width - 3 - start));
+        : cell.substring(0, prefixLength)
+            + "..."
+            + cell.substring(cell.length() - (width - 3 - prefixLength));
   }
 
   /// Prints a sentence of the result. A terminal gets it broken between words.
-  public void sentence(String text) {
+  public void printWrapped(String text) {
     resultPrinter().status(text);
   }
 
@@ -195,7 +202,7 @@ public final class Console {
     messagePrinter().warning(message);
   }
 
-  public void note(Message message) {
+  public void printMessage(Message message) {
     messagePrinter().note(message);
   }
 
@@ -208,7 +215,7 @@ public final class Console {
   }
 
   private MessagePrinter resultPrinter() {
-    return reserved ? messagePrinter() : printer(out, SystemStream.Output);
+    return isStdoutReserved ? messagePrinter() : printer(out, SystemStream.Output);
   }
 
   private MessagePrinter printer(PrintStream stream, SystemStream systemStream) {
@@ -217,26 +224,26 @@ public final class Console {
           stream.println(String.join(System.lineSeparator(), lines));
           stream.flush();
         },
-        () -> width(systemStream),
+        () -> terminalWidth(systemStream),
         allowsColours());
   }
 
   /// 0 unless the stream is a terminal.
-  private int width(SystemStream stream) {
-    if (isDumb()) {
+  private int terminalWidth(SystemStream stream) {
+    if (isDumbTerminal()) {
       return 0;
     }
-    FfmTerminalProvider terminals = new FfmTerminalProvider();
-    return terminals.isSystemStream(stream) ? terminals.systemStreamWidth(stream) : 0;
+    FfmTerminalProvider terminalProvider = new FfmTerminalProvider();
+    return terminalProvider.isSystemStream(stream) ? terminalProvider.systemStreamWidth(stream) : 0;
   }
 
   /// Whether a person can answer questions.
-  public static boolean hasKeyboard() {
+  public static boolean isStdinTerminal() {
     return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
   }
 
   /// Prints a question, and stays on its line.
-  void prompt(String text) {
+  void printPrompt(String text) {
     err.print(messagePrinter().escapeLine(text));
     err.flush();
   }

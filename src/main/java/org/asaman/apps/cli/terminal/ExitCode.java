@@ -20,7 +20,7 @@ public final class ExitCode {
   private ExitCode() {}
 
   /// The exit code that a problem has when it ends the whole command.
-  public static int of(Problem problem) {
+  public static int forProblem(Problem problem) {
     return switch (problem) {
       case Problem.Usage _,
           Problem.InvalidInput _,
@@ -29,11 +29,16 @@ public final class ExitCode {
           Problem.InvalidPin _,
           Problem.BadInterpreter _ ->
           ExitCode.USAGE;
-      case Problem.BuildDependencyFailed needed -> of(needed.problem());
-      case Problem.AtLine located -> of(located.problem());
-      case Problem.PackagesFailed run -> of(new Problem.Multiple(run.problems()));
-      case Problem.Multiple several ->
-          several.problems().stream().mapToInt(ExitCode::of).max().orElse(ExitCode.FAILED);
+      case Problem.BuildDependencyFailed dependencyFailure ->
+          forProblem(dependencyFailure.problem());
+      case Problem.AtLine problemAtLine -> forProblem(problemAtLine.problem());
+      case Problem.PackagesFailed packageFailures ->
+          forProblem(new Problem.Multiple(packageFailures.problems()));
+      case Problem.Multiple multipleProblems ->
+          multipleProblems.problems().stream()
+              .mapToInt(ExitCode::forProblem)
+              .max()
+              .orElse(ExitCode.FAILED);
       case Problem.BadArchive _,
           Problem.BadWheel _,
           Problem.HashMismatch _,

@@ -30,14 +30,14 @@ import org.asaman.sync.verified.OutputFormat;
 /// ones.
 public record InstallInstructionsFormatter(
     BuildResult result, BuildRequest request, Map<String, String> environment) {
-  public List<String> lines() {
+  public List<String> formatLines() {
     if (request.requirements().isEmpty()) {
       return result.outcomes().stream()
-          .flatMap(one -> one.outputFile().stream())
+          .flatMap(outcome -> outcome.outputFile().stream())
           .limit(1)
           .map(wheel ->
               "To install it: "
-                  + (hasPip() ? "pip" : "uv pip")
+                  + (canUsePip() ? "pip" : "uv pip")
                   + " install --force-reinstall --no-deps "
                   + quote(wheel))
           .toList();
@@ -46,15 +46,20 @@ public record InstallInstructionsFormatter(
       return List.of(
           "To install these wheels: asaman sync "
               + quote(request.requirements().getFirst())
-              + (folder().equals(Path.of("wheels")) ? "" : " -o " + quote(folder())));
+              + (wheelDirectory().equals(Path.of("wheels"))
+                  ? ""
+                  : " -o " + quote(wheelDirectory())));
     }
-    List<String> lines = new ArrayList<>(otherWheels());
+    List<String> lines = new ArrayList<>(formatLeftoverWheelWarnings());
     lines.add("To install these wheels and nothing else:");
-    request.requirements().forEach(file -> lines.add("  " + generate(file)));
-    install().forEach(command -> lines.add("  " + command));
+    request.requirements().forEach(file -> lines.add("  " + formatGenerateCommand(file)));
+    formatInstallCommands().forEach(command -> lines.add("  " + command));
     lines.add(
-        "To check the environment: asaman verify " + place() + " --wheels " + quote(folder()));
-    List<String> direct =
+        "To check the environment: asaman verify "
+            + formatEnvironmentPath()
+            + " --wheels "
+            + quote(wheelDirectory()));
+    List<String> nonIndexPackages =
         result.inputs().stream()
             .flatMap(input -> input.lines().stream())
             .filter(line -> !(line.target() instanceof RequirementTarget.Named))
@@ -62,10 +67,10 @@ public record InstallInstructionsFormatter(
             .map(ProjectName::value)
             .distinct()
             .toList();
-    if (!direct.isEmpty() && installer() != PackageManager.PIP) {
+    if (!nonIndexPackages.isEmpty() && installer() != PackageManager.PIP) {
       lines.add(
           "Your installer would replace "
-              + ProblemFormatter.abbreviateList(direct, 5)
+              + ProblemFormatter.abbreviateList(nonIndexPackages, 5)
               + ", which your lock takes from no index"
               + (installer() == PackageManager.UV
                   ? "; use uv run --no-sync, or set UV_NO_SYNC=1."
@@ -75,52 +80,54 @@ public record InstallInstructionsFormatter(
   }
 
   /// The hashes in a requirements file are those of published files, and the installer needs ours.
-  private String generate(Path file) {
-    List<Object> words = new ArrayList<>(List.of("asaman-generate"));
-    if (!folder().equals(Path.of("wheels"))) {
-      words.addAll(List.of("-w", folder()));
+  private String formatGenerateCommand(Path file) {
+    List<Object> arguments = new ArrayList<>(List.of("asaman-generate"));
+    if (!wheelDirectory().equals(Path.of("wheels"))) {
+      arguments.addAll(List.of("-w", wheelDirectory()));
     }
     if (!request.pythons().isEmpty() && python().programRunner().isHost()) {
-      words.addAll(List.of("--python", request.pythons().getFirst()));
+      arguments.addAll(List.of("--python", request.pythons().getFirst()));
     }
-    words.addAll(request.packages().selection().toOptions());
-    words.add(file);
-    return words.stream().map(ShellQuoter::quote).collect(Collectors.joining(" "));
+    arguments.addAll(request.packages().selection().toOptions());
+    arguments.add(file);
+    return arguments.stream().map(ShellQuoter::quote).collect(Collectors.joining(" "));
   }
 
-  private List<String> install() {
+  private List<String> formatInstallCommands() {
     // A lock is complete, and may overrule what a wheel requires.
     String options =
         " install --no-index --find-links "
-            + quote(folder())
+            + quote(wheelDirectory())
             + " --require-hashes"
             + request.requirements().stream()
                 .map(file -> " -r " + quote(OutputFormat.REQUIREMENTS.beside(file)))
                 .collect(Collectors.joining())
             + " --force-reinstall"
             + (DependencyFileReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
-    return installer().lockAdapter().pipCommands(shell(), options);
+    return installer().lockAdapter().pipCommands(createSuggestionInputs(), options);
   }
 
   /// The project's environment, as a word of the shell.
-  private String place() {
-    return installer().lockAdapter().environmentExpression(shell());
+  private String formatEnvironmentPath() {
+    return installer().lockAdapter().environmentExpression(createSuggestionInputs());
   }
 
   /// An earlier run may have left another wheel of a release, such as one without its libraries.
-  private List<String> otherWheels() {
-    Set<String> ours =
+  private List<String> formatLeftoverWheelWarnings() {
+    Set<String> builtWheelNames =
         result.outcomes().stream()
-            .flatMap(one -> one.outputFile().stream())
+            .flatMap(outcome -> outcome.outputFile().stream())
             .map(file -> String.valueOf(file.getFileName()))
             .collect(Collectors.toSet());
     Set<Release> releases =
-        ours.stream().map(name -> WheelName.parse(name).release()).collect(Collectors.toSet());
-    return ProjectDependencyFiles.glob(folder(), "*.whl").stream()
+        builtWheelNames.stream()
+            .map(name -> WheelName.parse(name).release())
+            .collect(Collectors.toSet());
+    return ProjectDependencyFiles.glob(wheelDirectory(), "*.whl").stream()
         .filter(file ->
             WheelName.tryParse(String.valueOf(file.getFileName()))
                 .filter(name ->
-                    !ours.contains(name.fileName())
+                    !builtWheelNames.contains(name.fileName())
                         && releases.contains(name.release())
                         && !Collections.disjoint(name.tags(), python().tags()))
                 .isPresent())
@@ -132,13 +139,13 @@ public record InstallInstructionsFormatter(
     return PackageManager.of(request.requirements().getFirst());
   }
 
-  private Path project() {
+  private Path projectDirectory() {
     return request.requirements().getFirst().resolveSibling("");
   }
 
-  private Path folder() {
-    Path folder = request.settings().output().normalize();
-    return folder.toString().isEmpty() ? Path.of(".") : folder;
+  private Path wheelDirectory() {
+    Path directory = request.settings().output().normalize();
+    return directory.toString().isEmpty() ? Path.of(".") : directory;
   }
 
   private PythonInterpreter python() {
@@ -146,14 +153,14 @@ public record InstallInstructionsFormatter(
   }
 
   /// In an active environment without pip, `pip` would install somewhere else.
-  private boolean hasPip() {
-    String active = environment.getOrDefault("VIRTUAL_ENV", "");
-    return active.isEmpty()
-        || Files.exists(Path.of(active, OperatingSystem.current().scriptPath("pip")));
+  private boolean canUsePip() {
+    String activeVirtualEnv = environment.getOrDefault("VIRTUAL_ENV", "");
+    return activeVirtualEnv.isEmpty()
+        || Files.exists(Path.of(activeVirtualEnv, OperatingSystem.current().scriptPath("pip")));
   }
 
-  private CommandSuggestionInputs shell() {
+  private CommandSuggestionInputs createSuggestionInputs() {
     return new CommandSuggestionInputs(
-        project(), environment, () -> python().name().minor(), this::hasPip);
+        projectDirectory(), environment, () -> python().name().minor(), this::canUsePip);
   }
 }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// Breaks long lines between words. With a width of 0, which a file or a pipe has, they stay whole.
 final class LineWrapper {
   /// A span in backticks, or a command that a message names, to the end of its clause.
-  private static final Pattern COMMAND =
+  private static final Pattern EMBEDDED_COMMAND =
       Pattern.compile(
           "[^ `]*+`[^`]{1,500}+`|\\b(asaman|uv|git) [a-z]+ (?:(?![,;] )[^`]){1,500}(?<! )");
 
@@ -20,22 +20,25 @@ final class LineWrapper {
 
   /// Later lines are indented. A command stays on one line if it fits on one, so that it can be
   /// copied.
-  static List<String> prose(String line, int width) {
+  static List<String> wrapProse(String line, int width) {
     if (width <= 0 || line.length() <= width) {
       return List.of(line);
     }
     String text = line.stripTrailing();
     String indent = text.replaceFirst("^( *+(\\| )?).*", "$1") + "  ";
     List<String> pieces = new ArrayList<>();
-    Matcher word = WORD.matcher(text);
-    for (int at = 0; word.find(at); at += pieces.getLast().length()) {
-      Matcher command =
-          COMMAND.matcher(text).region(word.end() - word.group().strip().length(), text.length());
-      boolean whole = command.lookingAt() && indent.length() + command.group().length() < width;
-      if (whole) {
-        boolean _ = word.find(command.end() - 1); // its last word ends with the comma
+    Matcher wordMatcher = WORD.matcher(text);
+    for (int offset = 0; wordMatcher.find(offset); offset += pieces.getLast().length()) {
+      Matcher commandMatcher =
+          EMBEDDED_COMMAND
+              .matcher(text)
+              .region(wordMatcher.end() - wordMatcher.group().strip().length(), text.length());
+      boolean keepCommandTogether =
+          commandMatcher.lookingAt() && indent.length() + commandMatcher.group().length() < width;
+      if (keepCommandTogether) {
+        boolean _ = wordMatcher.find(commandMatcher.end() - 1); // its last word ends with the comma
       }
-      pieces.add(text.substring(at, word.end()));
+      pieces.add(text.substring(offset, wordMatcher.end()));
     }
     // A path that fits on no line stays beside its label.
     if (pieces.size() > 1
@@ -44,24 +47,25 @@ final class LineWrapper {
       String label = pieces.removeFirst();
       pieces.set(0, label + pieces.getFirst());
     }
-    return fill(pieces, width, indent, "");
+    return packIntoLines(pieces, width, indent, "");
   }
 
   /// A command for a shell, with a backslash where it goes on.
   ///
   /// @param parts each stays on one line
-  static List<String> command(List<String> parts, int width) {
+  static List<String> wrapShellCommand(List<String> parts, int width) {
     List<String> pieces = new ArrayList<>(parts.stream().map(" "::concat).toList());
     pieces.set(0, " " + pieces.getFirst());
-    return fill(pieces, width <= 0 ? Integer.MAX_VALUE : width - 2, "    ", " \\");
+    return packIntoLines(pieces, width <= 0 ? Integer.MAX_VALUE : width - 2, "    ", " \\");
   }
 
-  static List<String> fill(List<String> pieces, int width, String indent, String end) {
+  static List<String> packIntoLines(
+      List<String> pieces, int width, String indent, String continuationMarker) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();
     for (String piece : pieces) {
       if (!line.isEmpty() && line.length() + piece.length() > width) {
-        lines.add(line + end);
+        lines.add(line + continuationMarker);
         line = new StringBuilder(indent).append(piece.stripLeading());
       } else {
         line.append(piece);

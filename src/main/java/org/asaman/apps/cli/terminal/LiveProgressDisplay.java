@@ -27,35 +27,35 @@ import org.jline.utils.Display;
 ///
 /// What is done scrolls up as plain lines; only the rows below are drawn anew, ten times a second.
 final class LiveProgressDisplay implements ProgressDisplay {
-  private static final String SPINNER = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
+  private static final String SPINNER_FRAMES = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
 
   private final Terminal terminal;
   private final Display display;
-  private final boolean colours;
+  private final boolean useColours;
   private final boolean verbose;
-  private final ScheduledExecutorService clock =
+  private final ScheduledExecutorService redrawScheduler =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("display").factory());
-  private final RunningTaskTracker work = new RunningTaskTracker(System::nanoTime);
-  private final Map<Outcome, Integer> ended = new EnumMap<>(Outcome.class);
-  private final long began = System.nanoTime();
-  private int planned;
+  private final RunningTaskTracker taskTracker = new RunningTaskTracker(System::nanoTime);
+  private final Map<Outcome, Integer> countsByOutcome = new EnumMap<>(Outcome.class);
+  private final long startNanos = System.nanoTime();
+  private int plannedTaskCount;
   private String stage = "";
 
   /// What becomes of subjects in this run, but for the exceptions.
-  private Outcome usual = Outcome.BUILT;
+  private Outcome successOutcome = Outcome.BUILT;
 
-  LiveProgressDisplay(Terminal terminal, boolean colours, boolean verbose) {
+  LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {
     this.terminal = terminal;
     this.display = new Display(terminal, false);
-    this.colours = colours;
+    this.useColours = useColours;
     this.verbose = verbose;
-    var _ = clock.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
+    var _ = redrawScheduler.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
   }
 
   /// The terminal of standard error, if it is one that rows can be drawn on.
-  static Optional<Terminal> terminal(Console console) {
-    if (console.isDumb()) {
+  static Optional<Terminal> openTerminal(Console console) {
+    if (console.isDumbTerminal()) {
       return Optional.empty();
     }
     try {
@@ -79,33 +79,33 @@ final class LiveProgressDisplay implements ProgressDisplay {
 
   @Override
   public void onEvent(ProgressEvent event) {
-    take(event, true);
+    handleEvent(event, true);
   }
 
   @Override
-  public void count(ProgressEvent event) {
-    take(event, !(event instanceof ProgressEvent.Finished));
+  public void onEventQuietly(ProgressEvent event) {
+    handleEvent(event, !(event instanceof ProgressEvent.Finished));
   }
 
-  private synchronized void take(ProgressEvent event, boolean shown) {
-    work.on(event);
+  private synchronized void handleEvent(ProgressEvent event, boolean shouldPrint) {
+    taskTracker.onEvent(event);
 
     switch (event) {
       case ProgressEvent.WorkPlanned plan -> {
-        planned = plan.subjectCount();
-        ended.clear();
+        plannedTaskCount = plan.subjectCount();
+        countsByOutcome.clear();
       }
       case ProgressEvent.Finished(_, Outcome outcome, _) -> {
-        ended.merge(outcome, 1, Integer::sum);
+        countsByOutcome.merge(outcome, 1, Integer::sum);
         switch (outcome) {
-          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> usual = outcome;
+          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> successOutcome = outcome;
           case CACHED, DIFFERENT, FAILED -> {}
         }
       }
-      case ProgressEvent.Stage(String what) -> {
-        stage = what;
-        planned = 0;
-        ended.clear();
+      case ProgressEvent.Stage(String stageName) -> {
+        stage = stageName;
+        plannedTaskCount = 0;
+        countsByOutcome.clear();
       }
       case ProgressEvent.Download _,
           ProgressEvent.Phase _,
@@ -120,8 +120,9 @@ final class LiveProgressDisplay implements ProgressDisplay {
           ProgressEvent.UncacheableRun _,
           ProgressEvent.WheelReplaced _ -> {}
     }
-    if (shown && !(event instanceof ProgressEvent.Download)) {
-      ProgressDisplay.print(event, new MessagePrinter(this::print, this::width, colours), verbose);
+    if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
+      ProgressDisplay.print(
+          event, new MessagePrinter(this::printAboveProgress, this::width, useColours), verbose);
     }
   }
 
@@ -130,7 +131,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
   }
 
   /// Prints lines above the rows.
-  private void print(List<String> lines) {
+  private void printAboveProgress(List<String> lines) {
     display.update(List.of(), 0);
     lines.forEach(terminal.writer()::println);
     terminal.flush();
@@ -138,55 +139,65 @@ final class LiveProgressDisplay implements ProgressDisplay {
   }
 
   private synchronized void draw() {
-    if (clock.isShutdown()) {
+    if (redrawScheduler.isShutdown()) {
       return;
     }
     int width = width();
     int height = terminal.getHeight() > 1 ? terminal.getHeight() : 24;
     display.resize(height, width);
     List<AttributedString> lines = new ArrayList<>();
-    work.rows().stream().limit(height - 2).forEach(row -> lines.add(row(row)));
-    lines.add(new AttributedString(total()));
+    taskTracker.runningTasks().stream().limit(height - 2).forEach(task -> lines.add(row(task)));
+    lines.add(new AttributedString(formatTotals()));
     lines.replaceAll(line -> line.columnSubSequence(0, width - 1));
     display.update(lines, -1);
     terminal.flush();
   }
 
-  private AttributedString row(RunningTaskTracker.Row row) {
-    Duration time = row.time();
-    char spinner = SPINNER.charAt((int) (time.toMillis() / 100 % SPINNER.length()));
+  private AttributedString row(RunningTaskTracker.RunningTask row) {
+    Duration elapsedTime = row.elapsedTime();
+    char spinner =
+        SPINNER_FRAMES.charAt((int) (elapsedTime.toMillis() / 100 % SPINNER_FRAMES.length()));
     return new AttributedStringBuilder()
-        .append(String.format("%s %-32.32s ", spinner, Console.printable(row.subject)))
+        .append(String.format("%s %-32.32s ", spinner, Console.sanitize(row.subject)))
         .styled(
-            colours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
-            String.format("%-16s %6s%s", row.phase(), time(time.toNanos()), row.estimate()))
+            useColours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
+            String.format(
+                "%-16s %6s%s",
+                row.formatPhase(),
+                formatDuration(elapsedTime.toNanos()),
+                row.formatRemainingTime()))
         .toAttributedString();
   }
 
-  private String total() {
-    int all = ended.values().stream().mapToInt(count -> count).sum();
-    int cached = ended.getOrDefault(Outcome.CACHED, 0);
-    int different = ended.getOrDefault(Outcome.DIFFERENT, 0);
-    int failed = ended.getOrDefault(Outcome.FAILED, 0);
-    int done = all - cached - different - failed;
-    String good = usual == Outcome.REPRODUCIBLE ? "passed" : usual.name().toLowerCase(Locale.ROOT);
+  private String formatTotals() {
+    int finishedCount = countsByOutcome.values().stream().mapToInt(count -> count).sum();
+    int cachedCount = countsByOutcome.getOrDefault(Outcome.CACHED, 0);
+    int differentCount = countsByOutcome.getOrDefault(Outcome.DIFFERENT, 0);
+    int failedCount = countsByOutcome.getOrDefault(Outcome.FAILED, 0);
+    int successCount = finishedCount - cachedCount - differentCount - failedCount;
+    String successLabel =
+        successOutcome == Outcome.REPRODUCIBLE
+            ? "passed"
+            : successOutcome.name().toLowerCase(Locale.ROOT);
     String counts =
         Stream.of(
-                Map.entry(good, done),
-                Map.entry("cached", cached),
-                Map.entry("different", different),
-                Map.entry("failed", failed))
-            .filter(one -> one.getValue() > 0)
-            .map(one -> one.getValue() + " " + one.getKey() + ", ")
+                Map.entry(successLabel, successCount),
+                Map.entry("cached", cachedCount),
+                Map.entry("different", differentCount),
+                Map.entry("failed", failedCount))
+            .filter(entry -> entry.getValue() > 0)
+            .map(entry -> entry.getValue() + " " + entry.getKey() + ", ")
             .collect(Collectors.joining());
-    return (stage.isEmpty() ? "" : Console.printable(stage) + "  ")
-        + (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
+    return (stage.isEmpty() ? "" : Console.sanitize(stage) + "  ")
+        + (plannedTaskCount == 0
+            ? ""
+            : finishedCount + "/" + Math.max(finishedCount, plannedTaskCount) + "  ")
         + counts
         + "elapsed "
-        + time(System.nanoTime() - began);
+        + formatDuration(System.nanoTime() - startNanos);
   }
 
-  static String time(long nanos) {
+  static String formatDuration(long nanos) {
     Duration duration = Duration.ofNanos(nanos);
     return duration.toMinutes() > 0
         ? String.format(Locale.ROOT, "%dm%02ds", duration.toMinutes(), duration.toSecondsPart())
@@ -195,10 +206,10 @@ final class LiveProgressDisplay implements ProgressDisplay {
 
   @Override
   public synchronized void close() {
-    if (clock.isShutdown()) {
+    if (redrawScheduler.isShutdown()) {
       return;
     }
-    clock.shutdownNow();
+    redrawScheduler.shutdownNow();
     display.update(List.of(), 0);
     terminal.flush();
     try {

@@ -69,7 +69,7 @@ public record MessagePrinter(
   }
 
   private String escapeLine(String label, String text) {
-    String line = Console.printable(text);
+    String line = Console.sanitize(text);
     return HINT_LABEL.matcher(line).find()
             && (LEADING_HINT_LABEL.matcher(line).find() || overflows(label + line))
         ? HINT_LABEL.matcher(line).replaceAll("$1\\\\u003a")
@@ -113,12 +113,13 @@ public record MessagePrinter(
       parts.add(followsOption && !isOption ? parts.removeLast() + " " + argument : argument);
       followsOption = isOption;
     }
-    return LineWrapper.command(parts, terminalWidth.getAsInt());
+    return LineWrapper.wrapShellCommand(parts, terminalWidth.getAsInt());
   }
 
   private List<String> formatLabeled(String label, String style, String text) {
     int width = terminalWidth.getAsInt();
-    List<String> lines = LineWrapper.prose(label + " " + DisplayTextSanitizer.escape(text), width);
+    List<String> lines =
+        LineWrapper.wrapProse(label + " " + DisplayTextSanitizer.escape(text), width);
     String firstLine = escapeLine(label, lines.getFirst().substring(label.length()));
     return Stream.concat(
             Stream.of(styled(label, style) + firstLine),
@@ -134,7 +135,7 @@ public record MessagePrinter(
 
   private List<String> formatProse(String text) {
     int width = text.length() > MIN_TERMINAL_WIDTH ? terminalWidth.getAsInt() : 0;
-    return LineWrapper.prose(DisplayTextSanitizer.escape(text), width).stream()
+    return LineWrapper.wrapProse(DisplayTextSanitizer.escape(text), width).stream()
         .map(this::escapeLine)
         .toList();
   }

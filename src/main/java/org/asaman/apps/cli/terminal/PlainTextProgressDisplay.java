@@ -9,12 +9,12 @@ import org.asaman.engine.service.event.ProgressEvent;
 /// Progress where there is no terminal: a line for each thing that is done, and one each minute for
 /// each long build. With `verbose`, each phase gets a line too.
 final class PlainTextProgressDisplay implements ProgressDisplay {
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration STATUS_INTERVAL = Duration.ofMinutes(1);
 
   private final Console console;
   private final boolean verbose;
-  private final RunningTaskTracker work = new RunningTaskTracker(System::nanoTime);
-  private final ScheduledExecutorService clock =
+  private final RunningTaskTracker taskTracker = new RunningTaskTracker(System::nanoTime);
+  private final ScheduledExecutorService statusScheduler =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("progress").factory());
 
@@ -22,42 +22,45 @@ final class PlainTextProgressDisplay implements ProgressDisplay {
     this.console = console;
     this.verbose = verbose;
     var _ =
-        clock.scheduleAtFixedRate(
-            this::report, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        statusScheduler.scheduleAtFixedRate(
+            this::printLongRunningTasks,
+            STATUS_INTERVAL.toSeconds(),
+            STATUS_INTERVAL.toSeconds(),
+            TimeUnit.SECONDS);
   }
 
   @Override
   public synchronized void onEvent(ProgressEvent event) {
-    work.on(event);
+    taskTracker.onEvent(event);
     ProgressDisplay.print(event, console.messagePrinter(), verbose);
   }
 
   @Override
-  public synchronized void count(ProgressEvent event) {
+  public synchronized void onEventQuietly(ProgressEvent event) {
     if (event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download) {
-      work.on(event);
+      taskTracker.onEvent(event);
     } else {
       onEvent(event);
     }
   }
 
-  private synchronized void report() {
-    for (RunningTaskTracker.Row row : work.rows()) {
-      if (row.time().compareTo(INTERVAL.dividedBy(2)) > 0) {
+  private synchronized void printLongRunningTasks() {
+    for (RunningTaskTracker.RunningTask task : taskTracker.runningTasks()) {
+      if (task.elapsedTime().compareTo(STATUS_INTERVAL.dividedBy(2)) > 0) {
         console.status(
             "running "
-                + row.subject
+                + task.subject
                 + "  "
-                + row.phase()
+                + task.formatPhase()
                 + ", "
-                + LiveProgressDisplay.time(row.time().toNanos())
-                + row.estimate());
+                + LiveProgressDisplay.formatDuration(task.elapsedTime().toNanos())
+                + task.formatRemainingTime());
       }
     }
   }
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    statusScheduler.shutdownNow();
   }
 }

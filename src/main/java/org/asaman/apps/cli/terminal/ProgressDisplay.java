@@ -12,25 +12,25 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
   default void close() {}
 
   /// The same without a line for each thing that is done or downloaded.
-  default void count(ProgressEvent event) {
+  default void onEventQuietly(ProgressEvent event) {
     if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
       onEvent(event);
     }
   }
 
   /// What suits the user's screen.
-  static ProgressDisplay of(Console console, boolean quiet, boolean verbose) {
+  static ProgressDisplay create(Console console, boolean quiet, boolean verbose) {
     if (quiet) {
       return _ -> {};
     }
-    return LiveProgressDisplay.terminal(console)
+    return LiveProgressDisplay.openTerminal(console)
         .<ProgressDisplay>map(
             terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
-        .orElseGet(() -> plain(console, verbose));
+        .orElseGet(() -> createPlainText(console, verbose));
   }
 
   /// Progress for output that is no terminal.
-  static ProgressDisplay plain(Console console, boolean verbose) {
+  static ProgressDisplay createPlainText(Console console, boolean verbose) {
     return new PlainTextProgressDisplay(console, verbose);
   }
 
@@ -71,9 +71,9 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
           case CACHED -> ("cached  " + finished.subject() + "  " + finished.detail()).strip();
           case FETCHED -> "fetched " + finished.detail();
           case LOCKED -> "locked  " + finished.subject();
-          case REPRODUCIBLE -> word(finished, "same") + finished.subject();
+          case REPRODUCIBLE -> formatStatusLabel(finished, "same") + finished.subject();
           case DIFFERENT -> ("differs " + finished.subject() + "  " + finished.detail()).strip();
-          case FAILED -> word(finished, "failed") + finished.subject();
+          case FAILED -> formatStatusLabel(finished, "failed") + finished.subject();
         };
     String style =
         switch (finished.outcome()) {
@@ -84,7 +84,9 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     printer.status(line, style);
   }
 
-  private static String word(ProgressEvent.Finished finished, String usual) {
-    return String.format("%-7s ", finished.detail().isEmpty() ? usual : finished.detail());
+  private static String formatStatusLabel(
+      ProgressEvent.Finished finishedEvent, String defaultLabel) {
+    return String.format(
+        "%-7s ", finishedEvent.detail().isEmpty() ? defaultLabel : finishedEvent.detail());
   }
 }

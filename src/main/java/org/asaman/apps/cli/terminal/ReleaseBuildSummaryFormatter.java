@@ -13,31 +13,35 @@ import org.asaman.proof.input.VerifyTargets;
 public final class ReleaseBuildSummaryFormatter {
   private ReleaseBuildSummaryFormatter() {}
 
-  public static List<String> of(Path folder, List<BuildRecord> records) {
-    Map<String, String> files = new LinkedHashMap<>();
+  public static List<String> formatLines(Path outputDirectory, List<BuildRecord> records) {
+    Map<String, String> sha256ByFileName = new LinkedHashMap<>();
     for (BuildRecord record : records) {
-      files.put(record.inputs().sdist().filename(), record.inputs().sdist().sha256());
-      files.put(record.wheel().filename(), record.wheel().sha256());
+      sha256ByFileName.put(record.inputs().sdist().filename(), record.inputs().sdist().sha256());
+      sha256ByFileName.put(record.wheel().filename(), record.wheel().sha256());
     }
     List<String> lines = new ArrayList<>();
-    files.forEach((name, sha256) -> lines.add(sha256 + "  " + folder.resolve(name)));
+    sha256ByFileName.forEach(
+        (name, sha256) -> lines.add(sha256 + "  " + outputDirectory.resolve(name)));
     lines.add("");
-    List<String> others =
-        ProjectDependencyFiles.glob(folder, "[!.]*").stream()
+    List<String> leftoverFiles =
+        ProjectDependencyFiles.glob(outputDirectory, "[!.]*").stream()
             .map(file -> String.valueOf(file.getFileName()))
-            .filter(name -> !files.containsKey(name))
+            .filter(name -> !sha256ByFileName.containsKey(name))
             .toList();
-    if (!others.isEmpty()) {
-      lines.add("Not from this build, so remove before the upload: " + String.join(", ", others));
+    if (!leftoverFiles.isEmpty()) {
+      lines.add(
+          "Not from this build, so remove before the upload: " + String.join(", ", leftoverFiles));
     }
-    if (files.keySet().stream().anyMatch(name -> name.contains("-linux_"))) {
+    if (sha256ByFileName.keySet().stream().anyMatch(name -> name.contains("-linux_"))) {
       lines.add("Public indexes refuse the tag linux. Add --repair to get a manylinux wheel.");
     }
     lines.add(
         "To check it:  asaman verify "
-            + folder
-            + (VerifyTargets.isReleaseFolder(folder) ? "" : " --find-links " + folder));
-    lines.add("To upload it: twine upload " + folder + "/*");
+            + outputDirectory
+            + (VerifyTargets.isDistDirectory(outputDirectory)
+                ? ""
+                : " --find-links " + outputDirectory));
+    lines.add("To upload it: twine upload " + outputDirectory + "/*");
     return lines;
   }
 }

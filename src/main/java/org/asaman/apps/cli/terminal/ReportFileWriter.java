@@ -19,45 +19,45 @@ public final class ReportFileWriter {
       names = "--json",
       paramLabel = "FILE",
       description = "Write the result as JSON (- for standard output).")
-  public Optional<Path> json = Optional.empty();
+  public Optional<Path> jsonFile = Optional.empty();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write the result as a web page.")
-  public Optional<Path> html = Optional.empty();
+  public Optional<Path> htmlFile = Optional.empty();
 
   /// Writes a result as [org.asaman.apps.report.JsonReportFormatter] has it
-  public void write(Console console, String result) {
-    json.ifPresent(file -> writeJson(console, file, result));
-    html.ifPresent(file -> write(file, HtmlReportFormatter.of(result), "--html"));
+  public void writeReports(Console console, String reportJson) {
+    jsonFile.ifPresent(file -> writeJson(console, file, reportJson));
+    htmlFile.ifPresent(file -> writeFile(file, HtmlReportFormatter.render(reportJson), "--html"));
   }
 
-  /// Writes the file that `option` names.
-  public static void write(Path file, String text, String option) {
+  /// Writes the file that `optionName` names.
+  public static void writeFile(Path file, String text, String optionName) {
     ExceptionTranslator.write(
         file,
-        Hint.of("name another " + option),
+        Hint.of("name another " + optionName),
         () -> AtomicFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
   }
 
-  public boolean printsJson() {
-    return json.filter(STANDARD_OUTPUT::equals).isPresent();
+  public boolean writesJsonToStdout() {
+    return jsonFile.filter(STANDARD_OUTPUT::equals).isPresent();
   }
 
   /// Call this before the command prints anything.
   public void prepare(Console console) {
     throwUsageIf(
-        html.filter(STANDARD_OUTPUT::equals).isPresent(),
+        htmlFile.filter(STANDARD_OUTPUT::equals).isPresent(),
         "--html cannot write to standard output",
         Hint.of("name a file"));
-    if (printsJson()) {
-      console.reserveOutput();
+    if (writesJsonToStdout()) {
+      console.reserveStdout();
     }
   }
 
   public static void writeJson(Console console, Path file, String text) {
     if (file.equals(STANDARD_OUTPUT)) {
-      console.json(text);
+      console.printJson(text);
     } else {
-      write(file, text, "--json");
+      writeFile(file, text, "--json");
     }
   }
 }

@@ -17,30 +17,33 @@ import org.asaman.proof.stress.WheelReproducibilityResult;
 
 /// What the rebuilds of a run came to: as text, as JSON and as a page.
 ///
-/// @param projects folders that were built, to name the lines that may be to blame
+/// @param projectDirectories folders that were built, to name the lines that may be to blame
 public record ReproducibilityReportPrinter(
-    Console console, boolean quiet, ReportFileWriter files, List<Path> projects) {
+    Console console, boolean quiet, ReportFileWriter reportWriter, List<Path> projectDirectories) {
   /// So many members are named; the rest are counted.
-  private static final int MOST = 5;
+  private static final int MAX_LISTED_ITEMS = 5;
 
   /// Prints and writes the verdicts and gives the exit code.
-  public int of(List<WheelReproducibilityResult> verdicts) {
+  public int printResults(List<WheelReproducibilityResult> verdicts) {
     if (!quiet) {
-      table(verdicts);
+      printTable(verdicts);
     }
-    verdicts.stream().filter(verdict -> !verdict.isReproducible()).forEach(this::explain);
-    notes(verdicts);
+    verdicts.stream()
+        .filter(verdict -> !verdict.isReproducible())
+        .forEach(this::printFailureDetails);
+    printNotes(verdicts);
     if (!quiet) {
-      verdicts.forEach(this::naked);
-      sum(verdicts);
+      verdicts.forEach(this::printComparisonWithoutAsaman);
+      printSummary(verdicts);
     }
-    files.write(console, JsonReportFormatter.verdicts(AsamanVersion.text(), verdicts));
+    reportWriter.writeReports(
+        console, JsonReportFormatter.verdicts(AsamanVersion.nameAndVersion(), verdicts));
     return verdicts.stream().allMatch(WheelReproducibilityResult::isReproducible)
         ? ExitCode.OK
         : ExitCode.FAILED;
   }
 
-  private void table(List<WheelReproducibilityResult> verdicts) {
+  private void printTable(List<WheelReproducibilityResult> verdicts) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PACKAGE", "VERSION", "WHEEL", "SHA256", "REBUILDS", "TIME", "VERDICT"));
     for (WheelReproducibilityResult verdict : verdicts) {
@@ -51,117 +54,125 @@ public record ReproducibilityReportPrinter(
               verdict.filename(),
               verdict.sha256().isEmpty() ? "" : verdict.sha256().substring(0, 12),
               "" + verdict.rebuilds().size(),
-              LiveProgressDisplay.time(verdict.time().toNanos()),
-              verdict.result().toString()));
+              LiveProgressDisplay.formatDuration(verdict.duration().toNanos()),
+              verdict.verdict().toString()));
     }
-    console.table(rows);
+    console.printTable(rows);
   }
 
-  private void explain(WheelReproducibilityResult verdict) {
-    console.line("");
-    console.line(
-        (verdict.isSdist() ? verdict.filename() : verdict.subject()) + ": " + verdict.result());
+  private void printFailureDetails(WheelReproducibilityResult verdict) {
+    console.printLine("");
+    console.printLine(
+        (verdict.isSdist() ? verdict.filename() : verdict.displayName())
+            + ": "
+            + verdict.verdict());
     verdict
         .problem()
-        .ifPresent(
-            problem -> ProblemFormatter.lines(problem).forEach(line -> console.line("  " + line)));
-    verdict.causes().forEach(this::tell);
+        .ifPresent(problem ->
+            ProblemFormatter.lines(problem).forEach(line -> console.printLine("  " + line)));
+    verdict.causes().forEach(this::printFinding);
   }
 
   /// What makes verdicts weaker than they could be: each note once, with whom it is about.
-  private void notes(List<WheelReproducibilityResult> verdicts) {
-    Map<String, List<String>> notes = new LinkedHashMap<>();
+  private void printNotes(List<WheelReproducibilityResult> verdicts) {
+    Map<String, List<String>> subjectsByNote = new LinkedHashMap<>();
     for (WheelReproducibilityResult verdict : verdicts) {
       for (String note : verdict.notes()) {
-        notes.computeIfAbsent(note, _ -> new ArrayList<>()).add(verdict.subject());
+        subjectsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(verdict.displayName());
       }
     }
-    notes.forEach((note, subjects) -> {
-      console.line("");
-      String names = ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MOST);
+    subjectsByNote.forEach((note, subjects) -> {
+      console.printLine("");
+      String names =
+          ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MAX_LISTED_ITEMS);
       console.resultNote(Message.of(note + " (" + names + ")"));
     });
   }
 
   /// What changes the wheel, with asaman and without it.
-  private void naked(WheelReproducibilityResult verdict) {
-    List<NondeterminismFinding> naked = verdict.naked().orElse(List.of());
-    if (naked.isEmpty()) {
+  private void printComparisonWithoutAsaman(WheelReproducibilityResult verdict) {
+    List<NondeterminismFinding> findingsWithoutAsaman =
+        verdict.causesWithoutAsaman().orElse(List.of());
+    if (findingsWithoutAsaman.isEmpty()) {
       return;
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("WHAT CHANGES", "BUILT WITH ASAMAN", "WITH OTHER TOOLS"));
-    Stream.of(verdict.causes(), naked)
+    Stream.of(verdict.causes(), findingsWithoutAsaman)
         .flatMap(List::stream)
-        .map(NondeterminismFinding::influence)
+        .map(NondeterminismFinding::cause)
         .distinct()
-        .forEach(influence ->
+        .forEach(cause ->
             rows.add(
                 List.of(
-                    influence.toString(),
-                    says(verdict.causes(), influence),
-                    says(naked, influence))));
-    console.line("");
-    console.line(verdict.subject() + ":");
-    console.table(rows);
-    List<NondeterminismFinding> untold =
-        naked.stream()
-            .filter(finding -> says(verdict.causes(), finding.influence()).equals("same"))
+                    cause.toString(),
+                    formatSameOrDifferent(verdict.causes(), cause),
+                    formatSameOrDifferent(findingsWithoutAsaman, cause))));
+    console.printLine("");
+    console.printLine(verdict.displayName() + ":");
+    console.printTable(rows);
+    List<NondeterminismFinding> unreportedFindings =
+        findingsWithoutAsaman.stream()
+            .filter(
+                finding -> formatSameOrDifferent(verdict.causes(), finding.cause()).equals("same"))
             .toList();
-    if (!untold.isEmpty()) {
-      console.line("");
-      console.line("What you can change in the project:");
-      untold.forEach(this::tell);
+    if (!unreportedFindings.isEmpty()) {
+      console.printLine("");
+      console.printLine("What you can change in the project:");
+      unreportedFindings.forEach(this::printFinding);
     }
   }
 
-  private static String says(List<NondeterminismFinding> findings, BuildDifferenceCause influence) {
-    return findings.stream().anyMatch(one -> one.influence() == influence) ? "different" : "same";
+  private static String formatSameOrDifferent(
+      List<NondeterminismFinding> findings, BuildDifferenceCause cause) {
+    return findings.stream().anyMatch(finding -> finding.cause() == cause) ? "different" : "same";
   }
 
-  private void tell(NondeterminismFinding finding) {
-    console.line(
-        "  " + finding.influence() + " - " + NondeterminismFindingFormatter.detail(finding));
-    List<String> members = finding.members();
+  private void printFinding(NondeterminismFinding finding) {
+    console.printLine(
+        "  " + finding.cause() + " - " + NondeterminismFindingFormatter.formatDetail(finding));
+    List<String> members = finding.affectedMembers();
     if (members.size() > 1) {
-      console.line("    in " + ProblemFormatter.abbreviateList(members, MOST));
+      console.printLine("    in " + ProblemFormatter.abbreviateList(members, MAX_LISTED_ITEMS));
     }
 
-    projects.stream()
+    projectDirectories.stream()
         .flatMap(project ->
-            BuildScriptNondeterminismScanner.suspects(project, finding.influence()).stream())
-        .limit(MOST)
-        .forEach(line -> console.line("    look at " + line));
-    console.resultHint(NondeterminismFindingFormatter.hint(finding));
+            BuildScriptNondeterminismScanner.findSuspectLines(project, finding.cause()).stream())
+        .limit(MAX_LISTED_ITEMS)
+        .forEach(line -> console.printLine("    look at " + line));
+    console.resultHint(NondeterminismFindingFormatter.formatHint(finding));
   }
 
-  private void sum(List<WheelReproducibilityResult> verdicts) {
+  private void printSummary(List<WheelReproducibilityResult> verdicts) {
 
-    List<List<NondeterminismFinding>> tried =
-        verdicts.stream().flatMap(v -> v.naked().stream()).toList();
-    console.line("");
+    List<List<NondeterminismFinding>> resultsWithoutAsaman =
+        verdicts.stream().flatMap(verdict -> verdict.causesWithoutAsaman().stream()).toList();
+    console.printLine("");
     if (verdicts.stream().anyMatch(WheelReproducibilityResult::isSdist)) {
-      count(
+      printReproducibleCount(
           verdicts.stream().filter(WheelReproducibilityResult::isSdist).toList(),
           "source distribution");
     }
-    count(verdicts.stream().filter(verdict -> !verdict.isSdist()).toList(), "wheel");
-    if (!tried.isEmpty()) {
-      console.line(
+    printReproducibleCount(
+        verdicts.stream().filter(verdict -> !verdict.isSdist()).toList(), "wheel");
+    if (!resultsWithoutAsaman.isEmpty()) {
+      console.printLine(
           "with other tools, and SOURCE_DATE_EPOCH set: "
-              + tried.stream().filter(List::isEmpty).count()
+              + resultsWithoutAsaman.stream().filter(List::isEmpty).count()
               + " of "
-              + tried.size());
+              + resultsWithoutAsaman.size());
     }
   }
 
-  private void count(List<WheelReproducibilityResult> verdicts, String kind) {
-    console.line(
+  private void printReproducibleCount(
+      List<WheelReproducibilityResult> verdicts, String distributionType) {
+    console.printLine(
         verdicts.stream().filter(WheelReproducibilityResult::isReproducible).count()
             + " of "
             + verdicts.size()
             + " "
-            + kind
+            + distributionType
             + (verdicts.size() == 1 ? " is" : "s are")
             + " reproducible");
   }

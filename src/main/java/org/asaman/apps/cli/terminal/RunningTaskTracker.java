@@ -13,118 +13,136 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// The builds and downloads that are running, each with its phase, its step and its time.
 final class RunningTaskTracker {
   /// Counts give an estimate once they have risen by this part of their total, in this time.
-  private static final int LEAST_SHARE = 20;
+  private static final int MIN_PROGRESS_DIVISOR = 20;
 
-  private static final Duration LEAST_TIME = Duration.ofSeconds(20);
+  private static final Duration MIN_TIME_BEFORE_ESTIMATE = Duration.ofSeconds(20);
 
-  private final LongSupplier clock;
-  private final Map<String, Row> rows = new LinkedHashMap<>();
+  private final LongSupplier nanoClock;
+  private final Map<String, RunningTask> tasksBySubject = new LinkedHashMap<>();
 
-  /// @param clock gives nanoseconds
-  RunningTaskTracker(LongSupplier clock) {
-    this.clock = clock;
+  /// @param nanoClock gives nanoseconds
+  RunningTaskTracker(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
   }
 
   /// A step of a build, and when it was first seen.
-  private record Sighting(ProgressEvent.BuildProgress step, long time) {}
+  private record ProgressSample(ProgressEvent.BuildProgress progress, long observedAtNanos) {}
 
-  final class Row {
+  final class RunningTask {
     final String subject;
-    private final long began = clock.getAsLong();
+    private final long startNanos = nanoClock.getAsLong();
     private String phase = "";
-    private Optional<Sighting> first = Optional.empty();
-    private Optional<Sighting> latest = Optional.empty();
-    private OptionalLong expectedEnd = OptionalLong.empty();
+    private Optional<ProgressSample> firstSample = Optional.empty();
+    private Optional<ProgressSample> latestSample = Optional.empty();
+    private OptionalLong expectedEndNanos = OptionalLong.empty();
 
-    private Row(String subject) {
+    private RunningTask(String subject) {
       this.subject = subject;
     }
 
-    Duration time() {
-      return Duration.ofNanos(clock.getAsLong() - began);
+    Duration elapsedTime() {
+      return Duration.ofNanos(nanoClock.getAsLong() - startNanos);
     }
 
     /// Such as `build 212/344`.
-    String phase() {
+    String formatPhase() {
       return phase
-          + latest
-              .map(Sighting::step)
-              .map(step ->
+          + latestSample
+              .map(ProgressSample::progress)
+              .map(progress ->
                   " "
-                      + step.completedSteps()
-                      + (step.totalSteps().isPresent() ? "/" + step.totalSteps().getAsInt() : ""))
+                      + progress.completedSteps()
+                      + (progress.totalSteps().isPresent()
+                          ? "/" + progress.totalSteps().getAsInt()
+                          : ""))
               .orElse("");
     }
 
     /// Such as `, about 3m left`, or an empty text if nothing tells the time left.
-    String estimate() {
-      long now = clock.getAsLong();
-      OptionalLong end =
-          expectedEnd.isPresent() && expectedEnd.getAsLong() > now ? expectedEnd : endByCounts();
-      return end.isPresent() && end.getAsLong() > now
+    String formatRemainingTime() {
+      long nowNanos = nanoClock.getAsLong();
+      OptionalLong endNanos =
+          expectedEndNanos.isPresent() && expectedEndNanos.getAsLong() > nowNanos
+              ? expectedEndNanos
+              : extrapolateEndNanos();
+      return endNanos.isPresent() && endNanos.getAsLong() > nowNanos
           ? ", about "
-              + Math.ceilDiv(end.getAsLong() - now, Duration.ofMinutes(1).toNanos())
+              + Math.ceilDiv(endNanos.getAsLong() - nowNanos, Duration.ofMinutes(1).toNanos())
               + "m left"
           : "";
     }
 
-    private OptionalLong endByCounts() {
-      if (first.isEmpty() || latest.isEmpty() || latest.get().step().totalSteps().isEmpty()) {
+    private OptionalLong extrapolateEndNanos() {
+      if (firstSample.isEmpty()
+          || latestSample.isEmpty()
+          || latestSample.get().progress().totalSteps().isEmpty()) {
         return OptionalLong.empty();
       }
-      ProgressEvent.BuildProgress step = latest.get().step();
-      int steps = step.completedSteps() - first.get().step().completedSteps();
-      long spent = latest.get().time() - first.get().time();
-      return steps * LEAST_SHARE < step.totalSteps().getAsInt() || spent < LEAST_TIME.toNanos()
+      ProgressEvent.BuildProgress progress = latestSample.get().progress();
+      int observedSteps = progress.completedSteps() - firstSample.get().progress().completedSteps();
+      long elapsedNanos =
+          latestSample.get().observedAtNanos() - firstSample.get().observedAtNanos();
+      return observedSteps * MIN_PROGRESS_DIVISOR < progress.totalSteps().getAsInt()
+              || elapsedNanos < MIN_TIME_BEFORE_ESTIMATE.toNanos()
           ? OptionalLong.empty()
           : OptionalLong.of(
-              latest.get().time()
-                  + spent / steps * (step.totalSteps().getAsInt() - step.completedSteps()));
+              latestSample.get().observedAtNanos()
+                  + elapsedNanos
+                      / observedSteps
+                      * (progress.totalSteps().getAsInt() - progress.completedSteps()));
     }
 
-    private void enter(String next) {
-      phase = next;
-      first = Optional.empty();
-      latest = Optional.empty();
-      expectedEnd = OptionalLong.empty();
+    private void startPhase(String nextPhase) {
+      phase = nextPhase;
+      firstSample = Optional.empty();
+      latestSample = Optional.empty();
+      expectedEndNanos = OptionalLong.empty();
     }
 
-    private void reach(ProgressEvent.BuildProgress step) {
-      Optional<ProgressEvent.BuildProgress> before = latest.map(Sighting::step);
-      if (!before.equals(Optional.of(step))) {
-        latest = Optional.of(new Sighting(step, clock.getAsLong()));
+    private void recordProgress(ProgressEvent.BuildProgress progress) {
+      Optional<ProgressEvent.BuildProgress> previousProgress =
+          latestSample.map(ProgressSample::progress);
+      if (!previousProgress.equals(Optional.of(progress))) {
+        latestSample = Optional.of(new ProgressSample(progress, nanoClock.getAsLong()));
         // A lower count or another total belongs to the next tool of the build.
-        if (before
-            .filter(old ->
-                old.completedSteps() < step.completedSteps()
-                    && old.totalSteps().equals(step.totalSteps()))
+        if (previousProgress
+            .filter(previous ->
+                previous.completedSteps() < progress.completedSteps()
+                    && previous.totalSteps().equals(progress.totalSteps()))
             .isEmpty()) {
-          first = latest;
+          firstSample = latestSample;
         }
       }
     }
   }
 
-  void on(ProgressEvent event) {
+  void onEvent(ProgressEvent event) {
     switch (event) {
-      case ProgressEvent.Download(String file, long received, long size) ->
-          row(file).enter(received / 1_000_000 + " of " + ProblemFormatter.formatMegabytes(size));
-      case ProgressEvent.Phase(String subject, String phase) -> row(subject).enter(phase);
-      case ProgressEvent.BuildProgress step -> row(step.subject()).reach(step);
-      case ProgressEvent.DurationEstimate(String subject, Duration time) ->
-          row(subject).expectedEnd = OptionalLong.of(clock.getAsLong() + time.toNanos());
-      case ProgressEvent.Waiting waiting -> rows.remove(waiting.subject());
-      case ProgressEvent.Finished finished -> rows.remove(finished.subject());
-      case ProgressEvent.Stage _ -> rows.clear();
+      case ProgressEvent.Download(String file, long receivedBytes, long totalBytes) ->
+          getOrCreateTask(file)
+              .startPhase(
+                  receivedBytes / 1_000_000
+                      + " of "
+                      + ProblemFormatter.formatMegabytes(totalBytes));
+      case ProgressEvent.Phase(String subject, String phase) ->
+          getOrCreateTask(subject).startPhase(phase);
+      case ProgressEvent.BuildProgress progress ->
+          getOrCreateTask(progress.subject()).recordProgress(progress);
+      case ProgressEvent.DurationEstimate(String subject, Duration expectedDuration) ->
+          getOrCreateTask(subject).expectedEndNanos =
+              OptionalLong.of(nanoClock.getAsLong() + expectedDuration.toNanos());
+      case ProgressEvent.Waiting waiting -> tasksBySubject.remove(waiting.subject());
+      case ProgressEvent.Finished finishedEvent -> tasksBySubject.remove(finishedEvent.subject());
+      case ProgressEvent.Stage _ -> tasksBySubject.clear();
       default -> {}
     }
   }
 
-  Collection<Row> rows() {
-    return rows.values();
+  Collection<RunningTask> runningTasks() {
+    return tasksBySubject.values();
   }
 
-  private Row row(String subject) {
-    return rows.computeIfAbsent(subject, Row::new);
+  private RunningTask getOrCreateTask(String subject) {
+    return tasksBySubject.computeIfAbsent(subject, RunningTask::new);
   }
 }

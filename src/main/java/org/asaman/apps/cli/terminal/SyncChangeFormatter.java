@@ -26,17 +26,18 @@ import org.asaman.sync.log.SyncChange;
 
 /// Lists changes as uv does.
 public final class SyncChangeFormatter {
-  private static final int MOST_NAMED = 8;
-  private static final int MOST_TOOLS = 3;
+  private static final int MAX_LISTED_PACKAGES = 8;
+  private static final int MAX_LISTED_TOOLS = 3;
 
   private SyncChangeFormatter() {}
 
   /// Lists a package under the first file that it changes, and not again.
   ///
-  /// @param finished false after a failure. The run that installs the new packages then lists them
-  public static List<String> of(List<SyncChange> changes, boolean finished) {
-    Set<Release> listed = new HashSet<>();
-    Set<Release> dropped =
+  /// @param syncSucceeded false after a failure. The run that installs the new packages then lists
+  ///   them
+  public static List<String> formatChanges(List<SyncChange> changes, boolean syncSucceeded) {
+    Set<Release> alreadyListedReleases = new HashSet<>();
+    Set<Release> releasesRemovedFromLock =
         changes.stream()
             .flatMap(change ->
                 change instanceof SyncChange.Locked lock
@@ -46,54 +47,70 @@ public final class SyncChangeFormatter {
     return changes.stream()
         .filter(change ->
             !(change instanceof SyncChange.Removed(Path wheel)
-                && dropped.contains(WheelName.of(wheel).release())))
-        .flatMap(change -> of(change, listed, finished))
+                && releasesRemovedFromLock.contains(WheelName.of(wheel).release())))
+        .flatMap(change -> formatChange(change, alreadyListedReleases, syncSucceeded))
         .toList();
   }
 
-  private static Stream<String> of(SyncChange change, Set<Release> listed, boolean finished) {
+  private static Stream<String> formatChange(
+      SyncChange change, Set<Release> alreadyListedReleases, boolean syncSucceeded) {
     return switch (change) {
-      case SyncChange.Chosen chosen ->
+      case SyncChange.Chosen settingsChange ->
           Stream.concat(
-              Stream.of("wrote to " + chosen.settings()),
-              lines(chosen).stream().map("   "::concat));
+              Stream.of("wrote to " + settingsChange.settings()),
+              formatSettingsLines(settingsChange).stream().map("   "::concat));
       case SyncChange.Locked(Path file, BuildLockDiff lock) ->
           Stream.concat(
-              section("wrote " + file, lock.removed(), finished ? lock.added() : Set.of(), listed),
-              pins(lock));
-      case SyncChange.Listed(Path file, Set<Release> changed) ->
-          section("wrote " + file, changed, changed, listed);
+              formatSection(
+                  "wrote " + file,
+                  lock.removed(),
+                  syncSucceeded ? lock.added() : Set.of(),
+                  alreadyListedReleases),
+              formatChangedPins(lock));
+      case SyncChange.Listed(Path file, Set<Release> changedReleases) ->
+          formatSection("wrote " + file, changedReleases, changedReleases, alreadyListedReleases);
       case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
-      case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
-          section("updated " + environment, removed, added, listed);
+      case SyncChange.Installed(
+              Path environment,
+              Set<Release> removedReleases,
+              Set<Release> addedReleases) ->
+          formatSection(
+              "updated " + environment, removedReleases, addedReleases, alreadyListedReleases);
       case SyncChange.ToCommit _ -> Stream.empty();
     };
   }
 
-  private static Stream<String> section(
-      String title, Set<Release> removed, Set<Release> added, Set<Release> listed) {
-    List<String> lines = of(without(removed, listed), without(added, listed));
-    listed.addAll(removed);
-    listed.addAll(added);
+  private static Stream<String> formatSection(
+      String title,
+      Set<Release> removedReleases,
+      Set<Release> addedReleases,
+      Set<Release> alreadyListedReleases) {
+    List<String> lines =
+        formatReleaseChanges(
+            excludeListed(removedReleases, alreadyListedReleases),
+            excludeListed(addedReleases, alreadyListedReleases));
+    alreadyListedReleases.addAll(removedReleases);
+    alreadyListedReleases.addAll(addedReleases);
     return Stream.concat(Stream.of(title), lines.stream());
   }
 
-  private static Set<Release> without(Set<Release> all, Set<Release> listed) {
-    return all.stream()
-        .filter(one -> !listed.contains(one))
+  private static Set<Release> excludeListed(
+      Set<Release> releases, Set<Release> alreadyListedReleases) {
+    return releases.stream()
+        .filter(release -> !alreadyListedReleases.contains(release))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static List<String> lines(SyncChange.Chosen chosen) {
-    return TomlEdit.applyAll(chosen.edits(), chosen.settings(), "")
+  private static List<String> formatSettingsLines(SyncChange.Chosen settingsChange) {
+    return TomlEdit.applyAll(settingsChange.edits(), settingsChange.settings(), "")
         .lines()
         .filter(line -> !line.isEmpty())
         .toList();
   }
 
   /// The last line of a first run.
-  public static String of(SyncChange.ToCommit files) {
-    return "commit these files: " + names(files.paths());
+  public static String formatCommitReminder(SyncChange.ToCommit files) {
+    return "commit these files: " + formatPaths(files.paths());
   }
 
   public static Optional<Message> ignoredFilesWarning(SyncChange.ToCommit files) {
@@ -101,7 +118,7 @@ public final class SyncChangeFormatter {
         .ignored()
         .map(ignored ->
             Message.of(
-                "git ignores " + names(ignored.paths()),
+                "git ignores " + formatPaths(ignored.paths()),
                 Hint.of(
                     "to commit that, change "
                         + ProblemFormatter.abbreviateList(ignored.rules(), 3)
@@ -110,84 +127,101 @@ public final class SyncChangeFormatter {
                             : ""))));
   }
 
-  private static String names(List<Path> paths) {
+  private static String formatPaths(List<Path> paths) {
     return paths.stream()
         .map(path -> path + (Files.isDirectory(path) ? "/" : ""))
         .collect(Collectors.joining(", "));
   }
 
-  public static List<String> of(SyncPreview plan) {
+  public static List<String> formatDryRun(SyncPreview preview) {
     List<String> lines = new ArrayList<>();
-    plan.settings()
-        .ifPresent(
-            chosen -> list(lines, "would write to " + chosen.settings(), "   ", lines(chosen)));
-    list(
+    preview
+        .settings()
+        .ifPresent(settingsChange ->
+            addSection(
+                lines,
+                "would write to " + settingsChange.settings(),
+                "   ",
+                formatSettingsLines(settingsChange)));
+    addSection(
         lines,
-        "would write " + plan.lockFile(),
+        "would write " + preview.lockFile(),
         "",
         Stream.concat(
-                plan.lock().stream()
+                preview.lock().stream()
                     .map(BuildLockStalenessReport.Difference::message)
                     .distinct()
                     .map("   "::concat),
-                plan.upgrade().stream().flatMap(SyncChangeFormatter::pins))
+                preview.upgrade().stream().flatMap(SyncChangeFormatter::formatChangedPins))
             .toList());
-    list(lines, "would fetch, or else build", " + ", plan.fetch());
-    list(lines, "would build", " + ", plan.build());
-    list(lines, "would add a build tag to", " ~ ", plan.tag());
-    list(lines, "would take as published", " + ", plan.published());
-    list(lines, "would remove", " - ", plan.remove());
-    plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
+    addSection(lines, "would fetch, or else build", " + ", preview.fetch());
+    addSection(lines, "would build", " + ", preview.build());
+    addSection(lines, "would add a build tag to", " ~ ", preview.tag());
+    addSection(lines, "would take as published", " + ", preview.published());
+    addSection(lines, "would remove", " - ", preview.remove());
+    preview.verifiedFile().ifPresent(file -> lines.add("would write " + file));
     lines.add(
         "would keep the wheels of "
-            + ProblemFormatter.pluralize(plan.keep().size(), "package")
-            + plan.environment().map(folder -> ", and bring " + folder + " up to date").orElse(""));
+            + ProblemFormatter.pluralize(preview.keep().size(), "package")
+            + preview
+                .environment()
+                .map(directory -> ", and bring " + directory + " up to date")
+                .orElse(""));
     return lines;
   }
 
-  private static void list(List<String> lines, String title, String mark, List<?> items) {
+  private static void addSection(
+      List<String> lines, String title, String itemPrefix, List<?> items) {
     if (!items.isEmpty()) {
       lines.add(title);
-      items.forEach(item -> lines.add(mark + item));
+      items.forEach(item -> lines.add(itemPrefix + item));
     }
   }
 
-  public static List<String> of(BuildLockDiff changes) {
-    return Stream.concat(of(changes.removed(), changes.added()).stream(), pins(changes)).toList();
+  public static List<String> formatLockDiff(BuildLockDiff changes) {
+    return Stream.concat(
+            formatReleaseChanges(changes.removed(), changes.added()).stream(),
+            formatChangedPins(changes))
+        .toList();
   }
 
   /// Lists each bundled library and each setting, and then all build tools in one line.
-  private static Stream<String> pins(BuildLockDiff changes) {
+  private static Stream<String> formatChangedPins(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
     List<String> tools = new ArrayList<>();
-    SortedSet<ProjectName> users = new TreeSet<>();
-    boolean shared = false;
+    SortedSet<ProjectName> affectedPackages = new TreeSet<>();
+    boolean affectsAllBuilds = false;
     for (var change : changes.changedPins().entrySet()) {
       BuildLockDiff.Pin pin = change.getKey();
       if (pin.kind() == BuildLockDiff.Kind.LIBRARY || pin.kind() == BuildLockDiff.Kind.SETTING) {
         lines.add(pin(pin) + users(change.getValue()));
       } else {
         tools.add(pin.name().equals("python") ? 0 : tools.size(), pin(pin).strip());
-        users.addAll(change.getValue().names());
-        shared |= change.getValue().shared();
+        affectedPackages.addAll(change.getValue().names());
+        affectsAllBuilds |= change.getValue().shared();
       }
     }
     if (!tools.isEmpty()) {
       lines.add(
           "   build tools"
-              + users(new BuildLockDiff.AffectedPackages(users, shared))
+              + users(new BuildLockDiff.AffectedPackages(affectedPackages, affectsAllBuilds))
               + ": "
-              + ProblemFormatter.abbreviateList(tools, MOST_TOOLS));
+              + ProblemFormatter.abbreviateList(tools, MAX_LISTED_TOOLS));
     }
     return lines.stream();
   }
 
   /// A release on both sides is replaced, and gets a `~`.
-  private static List<String> of(Set<Release> removed, Set<Release> added) {
-    return Stream.concat(removed.stream(), added.stream())
+  private static List<String> formatReleaseChanges(
+      Set<Release> removedReleases, Set<Release> addedReleases) {
+    return Stream.concat(removedReleases.stream(), addedReleases.stream())
         .distinct()
         .sorted(Comparator.comparing(Release::name))
-        .map(one -> (!added.contains(one) ? " - " : removed.contains(one) ? " ~ " : " + ") + one)
+        .map(release ->
+            (!addedReleases.contains(release)
+                    ? " - "
+                    : removedReleases.contains(release) ? " ~ " : " + ")
+                + release)
         .toList();
   }
 
@@ -205,7 +239,7 @@ public final class SyncChangeFormatter {
     }
     String names =
         ProblemFormatter.abbreviateList(
-            users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+            users.names().stream().map(ProjectName::value).toList(), MAX_LISTED_PACKAGES);
     return names.isEmpty() ? "" : " in " + names;
   }
 }

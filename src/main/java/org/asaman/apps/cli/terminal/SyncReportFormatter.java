@@ -17,26 +17,28 @@ public final class SyncReportFormatter {
         report.wheelCounts().entrySet().stream()
             .map(entry -> entry.getValue() + " " + entry.getKey().name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(", "));
-    String published = String.join(", ", report.publishedPackages());
+    String publishedPackages = String.join(", ", report.publishedPackages());
     return ProblemFormatter.pluralize(report.totalWheels(), "wheel")
         + " for Python "
         + String.join(", ", report.pythons())
         + LinuxTargetPlatform.messageSuffix(report.platforms())
         + (counts.isEmpty() ? "" : ": " + counts)
-        + (published.isEmpty() ? "" : " (as published: " + published + ")")
+        + (publishedPackages.isEmpty() ? "" : " (as published: " + publishedPackages + ")")
         + report.environment().map(SyncReportFormatter::formatEnvironment).orElse("");
   }
 
   private static String formatEnvironment(EnvironmentReport environment) {
-    List<String> packages = environment.packages();
-    List<String> startup = environment.startup();
+    List<String> uncheckedPackages = environment.packages();
+    List<String> startupFiles = environment.startup();
     List<String> dataFiles = environment.dataFiles();
     return "; installed and verified in "
         + environment.folder()
-        + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.abbreviateList(packages, 4))
-        + (startup.isEmpty()
+        + (uncheckedPackages.isEmpty()
             ? ""
-            : " (Python starts with " + ProblemFormatter.abbreviateList(startup, 10) + ")")
+            : "; unchecked: " + ProblemFormatter.abbreviateList(uncheckedPackages, 4))
+        + (startupFiles.isEmpty()
+            ? ""
+            : " (Python starts with " + ProblemFormatter.abbreviateList(startupFiles, 10) + ")")
         + (dataFiles.isEmpty()
             ? ""
             : "; data of no package: " + ProblemFormatter.abbreviateList(dataFiles, 3));

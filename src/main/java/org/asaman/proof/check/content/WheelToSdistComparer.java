@@ -34,26 +34,30 @@ import org.asaman.proof.tree.WheelFileTree;
 /// Compares a wheel with the plan of its source, and so finds the origin of every file. Builds
 /// nothing and runs nothing.
 public final class WheelToSdistComparer {
-  private static final List<String> REQUIRED = List.of("METADATA", "WHEEL", "RECORD");
+  private static final List<String> REQUIRED_DIST_INFO_FILES =
+      List.of("METADATA", "WHEEL", "RECORD");
 
   private final WheelFileTree wheel;
   private final StaticallyAnalyzedProject source;
-  private final String info;
-  private final PathMappedFileTree found;
-  private final PathMappedFileTree planned;
-  private final PublishedAndExpectedFileTrees sides;
-  private final FindingCollector ledger = new FindingCollector();
-  private final Map<String, WheelMemberSource> origins = new TreeMap<>();
-  private final Supplier<Map<String, String>> sourcesByContent = new Lazy<>(this::sourcesByContent);
+  private final String distInfoDirectory;
+  private final PathMappedFileTree publishedFiles;
+  private final PathMappedFileTree expectedFiles;
+  private final PublishedAndExpectedFileTrees fileTrees;
+  private final FindingCollector findingCollector = new FindingCollector();
+  private final Map<String, WheelMemberSource> sourcesByMember = new TreeMap<>();
+  private final Supplier<Map<String, String>> sourcesByContent =
+      new Lazy<>(this::indexSourcesByContent);
 
   private WheelToSdistComparer(
       WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
     this.wheel = wheel;
     this.source = source;
-    info = wheel.infoFolder(name.release());
-    found = wheel.installed(name.release());
-    planned = source.plan().applyTo(source.files());
-    sides = PublishedAndExpectedFileTrees.ofContents(name, found, planned, source);
+    distInfoDirectory = wheel.findDistInfoDirectory(name.release());
+    publishedFiles = wheel.toInstalledLayout(name.release());
+    expectedFiles = source.predictedContents().toInstalledTree(source.files());
+    fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndPrediction(
+            name, publishedFiles, expectedFiles, source);
   }
 
   /// Compares an open wheel.
@@ -66,73 +70,93 @@ public final class WheelToSdistComparer {
   }
 
   private QuickCheckResult run() {
-    planned.prefetch(found.paths());
-    found.origins().forEach(this::trace);
+    expectedFiles.prefetch(publishedFiles.paths());
+    publishedFiles.originalPaths().forEach(this::traceToSource);
     for (String member : wheel.paths()) {
-      if (wheel.isLink(member) || !origins.containsKey(member)) {
-        origins.put(member, new WheelMemberSource(member, Kind.UNEXPLAINED, Optional.empty()));
-        ledger.add(wheel.isLink(member) ? FindingType.LINK : FindingType.ADDED_FILE, member);
+      if (wheel.isSymlink(member) || !sourcesByMember.containsKey(member)) {
+        sourcesByMember.put(
+            member, new WheelMemberSource(member, Kind.UNEXPLAINED, Optional.empty()));
+        findingCollector.add(
+            wheel.isSymlink(member) ? FindingType.LINK : FindingType.ADDED_FILE, member);
       }
     }
-    findMissing();
-    ArchiveMemberFindingFactory.sharedDestinations(wheel).forEach(ledger::addUnlessFound);
-    found
-        .origins()
+    reportMissingFiles();
+    ArchiveMemberFindingFactory.findInstallPathCollisions(wheel)
+        .forEach(findingCollector::addIfAbsentOrInformational);
+    publishedFiles
+        .originalPaths()
         .forEach((path, member) -> {
-          if (!ledger.has(member) && ArchiveMemberFindingFactory.becameExecutable(sides, path)) {
-            ledger.add(ArchiveMemberFindingFactory.executableBit(member, true));
+          if (!findingCollector.hasFinding(member)
+              && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path)) {
+            findingCollector.add(
+                ArchiveMemberFindingFactory.createExecutableBitFinding(member, true));
           }
         });
-    wheel.emptyFolders().stream()
-        .filter(folder -> !DeclaredMachineCodeRule.isLibrary(source.release(), folder))
-        .forEach(folder ->
-            ledger.add(ArchiveMemberFindingFactory.emptyFolder(folder, true, found::hasFolder)));
-    Map<String, String> places = new HashMap<>();
-    found.origins().forEach((path, member) -> places.put(member, path));
-    String stem = info.replace(WheelFileTree.INFO, "");
-    ledger.identify(finding -> {
-      String member = finding.member();
-      return sides.identify(
-          sides.withNamesake(finding, places.getOrDefault(member, member)),
+    wheel.emptyDirectories().stream()
+        .filter(directory ->
+            !DeclaredMachineCodeRule.isInBundledLibraryDirectory(source.release(), directory))
+        .forEach(directory ->
+            findingCollector.add(
+                ArchiveMemberFindingFactory.createEmptyDirectoryFinding(
+                    directory, true, publishedFiles::hasDirectory)));
+    Map<String, String> installPathsByMember = new HashMap<>();
+    publishedFiles
+        .originalPaths()
+        .forEach((path, member) -> installPathsByMember.put(member, path));
+    String nameAndVersion = distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "");
+    findingCollector.attachMissingFingerprints(finding -> {
+      String member = finding.path();
+      return fileTrees.attachFingerprint(
+          fileTrees.attachMatchingSdistPath(
+              finding, installPathsByMember.getOrDefault(member, member)),
           wheel,
-          places.getOrDefault(
+          installPathsByMember.getOrDefault(
               member,
-              !wheel.has(member) && member.matches("\\Q" + stem + "\\E\\.(data|dist-info)/.*")
-                  ? member.substring(stem.length())
+              !wheel.hasFile(member)
+                      && member.matches("\\Q" + nameAndVersion + "\\E\\.(data|dist-info)/.*")
+                  ? member.substring(nameAndVersion.length())
                   : member));
     });
-    List<VerificationFinding> findings = FindingExcerptLoader.attach(ledger.all(), wheel);
+    List<VerificationFinding> findings =
+        FindingExcerptLoader.attachExcerptsFromArchive(findingCollector.sortedFindings(), wheel);
     return new QuickCheckResult(
             findings,
-            List.copyOf(origins.values()),
-            source.plan().isOpen() || source.code().mayWrite())
-        .withHook(
+            List.copyOf(sourcesByMember.values()),
+            source.predictedContents().isIncomplete() || source.buildScripts().mayWriteFiles())
+        .withBuildHook(
             findings.stream().allMatch(VerificationFinding::isNote)
                 ? Optional.empty()
-                : source.code().hook().map(FindingCollector::shown));
+                : source
+                    .buildScripts()
+                    .findFileWritingHook()
+                    .map(FindingCollector::sanitizeDetail));
   }
 
-  private void trace(String path, String member) {
-    if (planned.has(path) && found.fingerprint(path).equals(planned.fingerprint(path))) {
-      origins.put(
-          member, new WheelMemberSource(member, Kind.COPIED, Optional.of(planned.origin(path))));
+  private void traceToSource(String path, String member) {
+    if (expectedFiles.hasFile(path)
+        && publishedFiles.fingerprint(path).equals(expectedFiles.fingerprint(path))) {
+      sourcesByMember.put(
+          member,
+          new WheelMemberSource(
+              member, Kind.COPIED, Optional.of(expectedFiles.originalPath(path))));
       return;
     }
-    origins.put(
+    sourcesByMember.put(
         member,
-        HarmlessDifferenceRuleRegistry.explain(sides, path)
+        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
             .map(explanation ->
                 new WheelMemberSource(
                     member,
-                    kind(explanation.rule()),
-                    explanation.source(),
-                    Optional.of(explanation.name())))
-            .orElseGet(
-                () -> new WheelMemberSource(member, Kind.UNEXPLAINED, report(path, member))));
-    ledger.noteIfInert(sides, path, member);
+                    toSourceKind(explanation.findingType()),
+                    explanation.sourcePath(),
+                    Optional.of(explanation.ruleName())))
+            .orElseGet(() ->
+                new WheelMemberSource(
+                    member, Kind.UNEXPLAINED, reportUnexplainedFile(path, member))));
+    findingCollector.downgradeIfNeverLoaded(fileTrees, path, member);
   }
 
-  private static Kind kind(FindingType rule) {
+  private static Kind toSourceKind(FindingType rule) {
     return rule == FindingType.BUILT_CODE
         ? Kind.MACHINE_CODE
         : rule == FindingType.LINE_ENDS
@@ -143,89 +167,99 @@ public final class WheelToSdistComparer {
   }
 
   /// Names what is wrong with a file, and returns the source that it resembles.
-  private Optional<String> report(String path, String member) {
-    if (ledger.metadata(sides, path, member)) {
+  private Optional<String> reportUnexplainedFile(String path, String member) {
+    if (findingCollector.addMetadataMismatch(fileTrees, path, member)) {
       return Optional.empty();
     }
-    if (planned.has(path)) {
-      ledger.changed(FindingType.CHANGED_FILE, sides, path, member);
-      return Optional.of(planned.origin(path));
+    if (expectedFiles.hasFile(path)) {
+      findingCollector.addChangedFile(FindingType.CHANGED_FILE, fileTrees, path, member);
+      return Optional.of(expectedFiles.originalPath(path));
     }
     if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
-      ledger.add(
+      findingCollector.add(
           path.endsWith("/RECORD") ? FindingType.FOREIGN_RECORD : FindingType.MALFORMED_METADATA,
           member);
-    } else if (DeclaredMachineCodeRule.isMachineCode(found, path) && copyOf(path).isEmpty()) {
-      ledger.add(FindingType.UNEXPECTED_MACHINE_CODE, member);
-    } else if (FileExecutionRisk.runsAtStart(member)) {
-      ledger.add(
+    } else if (DeclaredMachineCodeRule.isMachineCode(publishedFiles, path)
+        && findSourceWithSameContent(path).isEmpty()) {
+      findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, member);
+    } else if (FileExecutionRisk.runsAtPythonStartup(member)) {
+      findingCollector.add(
           VerificationFinding.of(FindingType.ADDED_FILE, member)
-              .naming(FindingCollector.addedLine(found.head(path, 4096), new byte[0])));
+              .withHeadlineDetail(
+                  FindingCollector.describeFirstAddedLine(
+                      publishedFiles.readFirstBytes(path, 4096), new byte[0])));
     } else {
-      Optional<String> input =
+      Optional<String> generatorInput =
           Optional.of(path.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))
-              .filter(other -> !other.equals(path))
-              .flatMap(sides::source);
-      Optional<String> copy = input.or(() -> copyOf(path));
+              .filter(inputPath -> !inputPath.equals(path))
+              .flatMap(fileTrees::findSourcePath);
+      Optional<String> relatedSource = generatorInput.or(() -> findSourceWithSameContent(path));
       FindingType rule =
-          input.isPresent()
+          generatorInput.isPresent()
               ? FindingType.GENERATED_FILE
-              : copy.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
-      ledger.add(
+              : relatedSource.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
+      findingCollector.add(
           VerificationFinding.of(rule, member)
-              .naming(
-                  copy.map(FindingCollector::shown).map(FindingHeadlineDetail.SourceFile::new)));
-      return input;
+              .withHeadlineDetail(
+                  relatedSource
+                      .map(FindingCollector::sanitizeDetail)
+                      .map(FindingHeadlineDetail.SourceFile::new)));
+      return generatorInput;
     }
     return Optional.empty();
   }
 
-  private Optional<String> copyOf(String path) {
-    FileContentFingerprint content = found.fingerprint(path);
-    return Optional.ofNullable(sourcesByContent.get().get(content.lines()))
-        .filter(_ -> content.size() > 0 && !path.startsWith(WheelFileTree.INFO));
+  private Optional<String> findSourceWithSameContent(String path) {
+    FileContentFingerprint fingerprint = publishedFiles.fingerprint(path);
+    return Optional.ofNullable(sourcesByContent.get().get(fingerprint.normalizedSha256()))
+        .filter(_ -> fingerprint.size() > 0 && !path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
   }
 
   /// A commit would have to fetch every file for this.
-  private Map<String, String> sourcesByContent() {
+  private Map<String, String> indexSourcesByContent() {
     Map<String, String> paths = new HashMap<>();
     if (source.files() instanceof SdistFileTree sdist) {
-      sdist.paths().forEach(path -> paths.putIfAbsent(sdist.fingerprint(path).lines(), path));
+      sdist
+          .paths()
+          .forEach(path -> paths.putIfAbsent(sdist.fingerprint(path).normalizedSha256(), path));
     }
     return paths;
   }
 
   /// A missing file can change behaviour, as when an import falls back to weaker code.
-  private void findMissing() {
-    Set<String> folders =
-        found.paths().stream()
+  private void reportMissingFiles() {
+    Set<String> moduleDirectories =
+        publishedFiles.paths().stream()
             .filter(path -> path.endsWith(".py"))
-            .map(ArchiveMemberPaths::folder)
+            .map(ArchiveMemberPaths::parentDirectory)
             .collect(Collectors.toSet());
     source
-        .plan()
+        .predictedContents()
         .files()
         .forEach((path, entry) -> {
-          boolean needed =
-              entry.need() == PredictedWheelContents.Need.ALWAYS
-                  || (entry.need() == PredictedWheelContents.Need.WITH_FOLDER
-                      && folders.contains(ArchiveMemberPaths.folder(path)));
-          if (needed
-              && !found.has(path)
-              && HarmlessDifferenceRuleRegistry.explain(sides, path).isEmpty()) {
-            ledger.missing(
+          boolean isRequired =
+              entry.presence() == PredictedWheelContents.ExpectedPresence.ALWAYS
+                  || (entry.presence() == PredictedWheelContents.ExpectedPresence.WITH_FOLDER
+                      && moduleDirectories.contains(ArchiveMemberPaths.parentDirectory(path)));
+          if (isRequired
+              && !publishedFiles.hasFile(path)
+              && HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path).isEmpty()) {
+            findingCollector.addMissingFile(
                 FindingType.MISSING_MODULE,
-                path.startsWith(WheelFileTree.DATA)
-                    ? info.replace(WheelFileTree.INFO, "") + path
+                path.startsWith(WheelFileTree.DATA_DIRECTORY)
+                    ? distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "") + path
                     : path);
           }
         });
-    REQUIRED.stream()
-        .map(info::concat)
-        .filter(member -> !wheel.has(member))
-        .forEach(member -> ledger.missing(FindingType.MALFORMED_METADATA, member));
-    if (!wheel.has(info + "entry_points.txt")) {
-      ledger.metadata(sides, WheelFileTree.INFO + "entry_points.txt", info + "entry_points.txt");
+    REQUIRED_DIST_INFO_FILES.stream()
+        .map(distInfoDirectory::concat)
+        .filter(member -> !wheel.hasFile(member))
+        .forEach(member -> findingCollector.addMissingFile(FindingType.MALFORMED_METADATA, member));
+    if (!wheel.hasFile(distInfoDirectory + "entry_points.txt")) {
+      findingCollector.addMetadataMismatch(
+          fileTrees,
+          WheelFileTree.DIST_INFO_DIRECTORY + "entry_points.txt",
+          distInfoDirectory + "entry_points.txt");
     }
   }
 }

@@ -15,11 +15,11 @@ import org.asaman.proof.tree.FileTree;
 
 /// The script that an installer writes for an entry point.
 record EntryPointScript(String name, String module, String function) {
-  private static final Pattern ENTRY_POINT =
+  private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?U)\\[(?:console|gui)_scripts] (.+?) = ([\\w.-]+):([\\w.]+)(?:\\[.*])?");
 
   /// What follows the first line, with the module, the imported name and the function left open.
-  private static final List<String> FORMS =
+  private static final List<String> SCRIPT_TEMPLATES =
       List.of(
           // pip up to 25.1; with double quotes, Poetry, PDM and early versions of uv
           """
@@ -81,26 +81,28 @@ record EntryPointScript(String name, String module, String function) {
 
   /// The launchers for entry points in the form of [EntryPoints#lines()].
   ///
-  /// @param python the minor version, which installers add to the commands of seed packages
-  static List<EntryPointScript> of(Stream<String> entryPoints, String python) {
+  /// @param pythonVersion the minor version, which installers add to the commands of seed packages
+  static List<EntryPointScript> fromEntryPoints(Stream<String> entryPoints, String pythonVersion) {
     return entryPoints
-        .map(ENTRY_POINT::matcher)
+        .map(ENTRY_POINT_PATTERN::matcher)
         .filter(Matcher::matches)
         .flatMap(entry -> {
           String name = entry.group(1);
-          boolean seed = name.matches("(pip|easy_install|wheel)[-0-9.]*");
-          return (seed ? Stream.of("", "3", python, "-" + python) : Stream.of(""))
+          boolean hasVersionedAliases = name.matches("(pip|easy_install|wheel)[-0-9.]*");
+          return (hasVersionedAliases
+                  ? Stream.of("", "3", pythonVersion, "-" + pythonVersion)
+                  : Stream.of(""))
               .map(suffix -> new EntryPointScript(name + suffix, entry.group(2), entry.group(3)));
         })
         .toList();
   }
 
   String path() {
-    return VirtualEnvironment.bin() + name;
+    return VirtualEnvironment.scriptsDirectory() + name;
   }
 
   /// The programs that stand for it on Windows, which asaman does not read.
-  Stream<String> windowsPrograms() {
+  Stream<String> windowsLauncherPaths() {
     return Stream.of(
             path() + ".exe", path() + ".cmd", path().replaceFirst("\\.py\\w?$", "") + ".exe")
         .filter(_ -> OperatingSystem.isWindows());
@@ -108,26 +110,29 @@ record EntryPointScript(String name, String module, String function) {
 
   /// Empty if the installed file has a known form. A missing launcher runs nothing, and passes too.
   Optional<VerificationFinding> check(VirtualEnvironment environment) {
-    if (!environment.files().has(path())) {
+    if (!environment.files().hasFile(path())) {
       return Optional.empty();
     }
-    List<String> known =
-        FORMS.stream()
-            .flatMap(form -> Stream.of(form, form.replace('\'', '"')))
-            .map(form -> form.formatted(module, function.replaceFirst("\\..*", ""), function))
+    List<String> expectedBodies =
+        SCRIPT_TEMPLATES.stream()
+            .flatMap(template -> Stream.of(template, template.replace('\'', '"')))
+            .map(template ->
+                template.formatted(module, function.replaceFirst("\\..*", ""), function))
             .toList();
-    Optional<byte[]> body = new InstalledScriptShebangParser(environment).body(path());
+    Optional<byte[]> body = new InstalledScriptShebangParser(environment).readBody(path());
     if (body.map(bytes -> new String(bytes, UTF_8).replace("\r\n", "\n"))
-        .filter(known::contains)
+        .filter(expectedBodies::contains)
         .isPresent()) {
       return Optional.empty();
     }
-    byte[] unknown = body.orElseGet(() -> environment.files().head(path(), FileTree.MOST_TEXT));
+    byte[] actualContent =
+        body.orElseGet(
+            () -> environment.files().readFirstBytes(path(), FileTree.MAX_CONTENT_BYTES));
     return Optional.of(
-        environment.finding(
+        environment.createFinding(
             FindingType.INSTALLED_LAUNCHER,
             path(),
-            FindingCollector.firstAdded(
-                unknown, ("#!/bin/sh\n" + String.join("", known)).getBytes(UTF_8))));
+            FindingCollector.findFirstAddedLine(
+                actualContent, ("#!/bin/sh\n" + String.join("", expectedBodies)).getBytes(UTF_8))));
   }
 }

@@ -28,27 +28,31 @@ import org.asaman.proof.tree.WheelFileTree;
 /// Checks that each installed file of the user's own project is a copy from that project, or only
 /// leads into it.
 final class FirstPartyInstalledFileCheck {
-  private static final Pattern FINDER_IMPORT =
+  private static final Pattern HOOK_IMPORT_PATTERN =
       Pattern.compile("import (_\\w+)(; \\1\\.install\\(\\))?");
 
   private final VirtualEnvironment environment;
   private final DiskFileTree files;
   private final InstalledFirstPartyProject project;
-  private final InstalledDistInfo installed;
-  private final Optional<Path> wheels;
-  private final PublishedAndExpectedFileTrees sides;
+  private final InstalledDistInfo distInfo;
+  private final Optional<Path> wheelhouse;
+  private final PublishedAndExpectedFileTrees fileTrees;
 
-  /// @param wheels a folder that is no part of the project, even if it lies there
+  /// @param wheelhouse a folder that is no part of the project, even if it lies there
   FirstPartyInstalledFileCheck(
-      VirtualEnvironment environment, InstalledFirstPartyProject project, Optional<Path> wheels) {
+      VirtualEnvironment environment,
+      InstalledFirstPartyProject project,
+      Optional<Path> wheelhouse) {
     this.environment = environment;
     this.files = environment.files();
     this.project = project;
-    this.installed = project.installed();
-    this.wheels = wheels;
-    NavigableMap<String, String> places = new TreeMap<>();
-    installed.recorded().forEach(path -> places.put(wheelPath(path), path));
-    StaticallyAnalyzedProject settings = project.settings();
+    this.distInfo = project.distInfo();
+    this.wheelhouse = wheelhouse;
+    NavigableMap<String, String> installedPathsByWheelPath = new TreeMap<>();
+    distInfo
+        .listRecordedFiles()
+        .forEach(path -> installedPathsByWheelPath.put(toWheelPath(path), path));
+    StaticallyAnalyzedProject analyzedProject = project.analyzedProject();
     // An install is for one platform, so the rules let it have the machine code that is declared.
     WheelName name =
         WheelName.parse(
@@ -56,127 +60,136 @@ final class FirstPartyInstalledFileCheck {
                 .formatted(
                     project.release().name().value().replace('-', '_'),
                     project.release().version()));
-    this.sides =
-        PublishedAndExpectedFileTrees.ofContents(
+    this.fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndPrediction(
             name,
-            new PathMappedFileTree(files, places),
-            settings.plan().applyTo(settings.files()),
-            settings);
+            new PathMappedFileTree(files, installedPathsByWheelPath),
+            analyzedProject.predictedContents().toInstalledTree(analyzedProject.files()),
+            analyzedProject);
   }
 
-  /// The path of an installed file as in [WheelFileTree#installed].
-  private String wheelPath(String path) {
-    if (path.startsWith(installed.site())) {
-      return path.substring(installed.site().length());
+  /// The path of an installed file as in [WheelFileTree#toInstalledLayout].
+  private String toWheelPath(String path) {
+    if (path.startsWith(distInfo.sitePackagesPath())) {
+      return path.substring(distInfo.sitePackagesPath().length());
     }
-    String bin = VirtualEnvironment.bin();
-    return WheelFileTree.DATA
-        + (path.startsWith(bin) ? "scripts/" + path.substring(bin.length()) : "data/" + path);
+    String scriptsDirectory = VirtualEnvironment.scriptsDirectory();
+    return WheelFileTree.DATA_DIRECTORY
+        + (path.startsWith(scriptsDirectory)
+            ? "scripts/" + path.substring(scriptsDirectory.length())
+            : "data/" + path);
   }
 
-  List<EntryPointScript> launchers() {
-    return EntryPointScript.of(
-        entryPoints().orElse(List.of()).stream().filter(project::declares), environment.python());
+  List<EntryPointScript> entryPointScripts() {
+    return EntryPointScript.fromEntryPoints(
+        readEntryPoints().orElse(List.of()).stream().filter(project::declaresEntryPoint),
+        environment.pythonVersion());
   }
 
-  private Optional<List<String>> entryPoints() {
+  private Optional<List<String>> readEntryPoints() {
     return files
-        .metadata(installed.info() + "entry_points.txt")
+        .readMetadataFile(distInfo.distInfoPath() + "entry_points.txt")
         .flatMap(EntryPoints::parse)
         .map(EntryPoints::lines);
   }
 
   /// Empty if the project explains a file that its `RECORD` lists.
   Optional<VerificationFinding> check(String path) {
-    if (path.equals(installed.info() + "entry_points.txt")) {
-      return firstFault(path, entryPoints(), project::declares);
+    if (path.equals(distInfo.distInfoPath() + "entry_points.txt")) {
+      return checkEntries(path, readEntryPoints(), project::declaresEntryPoint);
     }
     // pdm-backend packs the .gitignore of its build folder into an editable wheel.
-    boolean isMetadata = path.startsWith(installed.info()) || wheelPath(path).equals(".gitignore");
+    boolean isMetadata =
+        path.startsWith(distInfo.distInfoPath()) || toWheelPath(path).equals(".gitignore");
     if (isMetadata
-        ? FileExecutionRisk.of(wheelPath(path)) == FileExecutionRisk.DATA
-        : isCopy(path) || rule(path).isPresent()) {
+        ? FileExecutionRisk.of(toWheelPath(path)) == FileExecutionRisk.DATA
+        : isCopyOfProjectFile(path) || findExplainingRule(path).isPresent()) {
       return Optional.empty();
     }
-    Optional<PthFile> pth = PthFile.at(environment, path);
-    return pth.isPresent()
-        ? firstFault(path, pth.map(PthFile::lines), this::leadsIntoProject)
-        : firstFault(
+    Optional<PthFile> pthFile = PthFile.read(environment, path);
+    return pthFile.isPresent()
+        ? checkEntries(path, pthFile.map(PthFile::lines), this::pointsIntoProject)
+        : checkEntries(
             path,
-            finderTargets(path),
-            target -> PthFile.path(target).filter(this::isModuleOfProject).isPresent());
+            readImportHookTargets(path),
+            target -> PthFile.parsePath(target).filter(this::isModuleOfProject).isPresent());
   }
 
   /// Whether it is machine code that the project declares. Only a build could check its content.
-  boolean isCompiled(String path) {
+  boolean isDeclaredMachineCode(String path) {
     return DeclaredMachineCodeRule.isMachineCode(files, path)
-        && rule(path).equals(Optional.of(FindingType.BUILT_CODE));
+        && findExplainingRule(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
-  /// @param parts what the file leads to; empty if it has no known form
-  private Optional<VerificationFinding> firstFault(
-      String path, Optional<List<String>> parts, Predicate<String> allowed) {
-    Optional<String> fault =
-        parts.isPresent()
-            ? parts.get().stream().filter(allowed.negate()).findFirst()
-            : sources(path)
+  /// @param entries what the file leads to; empty if it has no known form
+  private Optional<VerificationFinding> checkEntries(
+      String path, Optional<List<String>> entries, Predicate<String> isAllowed) {
+    Optional<String> offendingLine =
+        entries.isPresent()
+            ? entries.get().stream().filter(isAllowed.negate()).findFirst()
+            : readCandidateSources(path)
                 .findFirst()
                 .flatMap(source ->
-                    FindingCollector.firstAdded(files.head(path, FileTree.MOST_TEXT), source));
-    return parts.isPresent() && fault.isEmpty()
+                    FindingCollector.findFirstAddedLine(
+                        files.readFirstBytes(path, FileTree.MAX_CONTENT_BYTES), source));
+    return entries.isPresent() && offendingLine.isEmpty()
         ? Optional.empty()
-        : Optional.of(environment.finding(FindingType.INSTALLED_OWN_FILE, path, fault));
+        : Optional.of(
+            environment.createFinding(FindingType.INSTALLED_OWN_FILE, path, offendingLine));
   }
 
-  private Stream<byte[]> sources(String path) {
+  private Stream<byte[]> readCandidateSources(String path) {
     return project
-        .sources(wheelPath(path))
-        .flatMap(source -> project.settings().files().content(source).stream());
+        .findCandidateSources(toWheelPath(path))
+        .flatMap(source -> project.analyzedProject().files().readBytes(source).stream());
   }
 
-  private boolean isCopy(String path) {
+  private boolean isCopyOfProjectFile(String path) {
     return project
-            .sources(wheelPath(path))
+            .findCandidateSources(toWheelPath(path))
             .anyMatch(source ->
-                files.hasHash(path, project.settings().files().fingerprint(source).sha256()))
-        || (path.startsWith(VirtualEnvironment.bin())
-            && sources(path)
+                files.hasHash(path, project.analyzedProject().files().fingerprint(source).sha256()))
+        || (path.startsWith(VirtualEnvironment.scriptsDirectory())
+            && readCandidateSources(path)
                 .anyMatch(source ->
-                    FileContentClassifier.text(source).startsWith("#!")
+                    FileContentClassifier.decodeLatin1(source).startsWith("#!")
                         && new InstalledScriptShebangParser(environment)
-                            .restore(path, source)
-                            .filter(script -> FileContentClassifier.sameLines(script, source))
+                            .readWithOriginalShebang(path, source)
+                            .filter(script ->
+                                FileContentClassifier.equalsIgnoringLineEndings(script, source))
                             .isPresent()));
   }
 
   /// The rule for a file that a build writes, such as a version module. No rule may judge a script:
   /// in a wheel, its first line means something else.
-  private Optional<FindingType> rule(String path) {
-    return HarmlessDifferenceRuleRegistry.explain(sides, wheelPath(path))
-        .map(HarmlessDifferenceRuleRegistry.Explanation::rule)
-        .filter(rule -> rule == FindingType.BUILT_CODE || path.startsWith(installed.site()));
+  private Optional<FindingType> findExplainingRule(String path) {
+    return HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, toWheelPath(path))
+        .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
+        .filter(
+            rule -> rule == FindingType.BUILT_CODE || path.startsWith(distInfo.sitePackagesPath()));
   }
 
-  private boolean leadsIntoProject(String line) {
-    Matcher finder = FINDER_IMPORT.matcher(line);
-    return finder.matches()
-        ? finderTargets(installed.site() + finder.group(1) + ".py").isPresent()
-        : PthFile.path(line).map(Path::normalize).filter(this::isInProject).isPresent();
+  private boolean pointsIntoProject(String line) {
+    Matcher hookImport = HOOK_IMPORT_PATTERN.matcher(line);
+    return hookImport.matches()
+        ? readImportHookTargets(distInfo.sitePackagesPath() + hookImport.group(1) + ".py")
+            .isPresent()
+        : PthFile.parsePath(line).map(Path::normalize).filter(this::isInProject).isPresent();
   }
 
-  private Optional<List<String>> finderTargets(String path) {
-    return wheelPath(path).matches("_\\w+\\.py")
-        ? EditableImportHookParser.targets(files.text(path))
+  private Optional<List<String>> readImportHookTargets(String path) {
+    return toWheelPath(path).matches("_\\w+\\.py")
+        ? EditableImportHookParser.parseTargetPaths(files.readText(path))
         : Optional.empty();
   }
 
   /// setuptools also tries the path with `.py` added, so a link into the project is not enough.
   private boolean isModuleOfProject(Path path) {
-    return path.equals(project.folder())
+    return path.equals(project.directory())
         || (isInProject(path) && isInProject(path.resolveSibling("")));
   }
 
   private boolean isInProject(Path path) {
-    return project.contains(path, wheels);
+    return project.contains(path, wheelhouse);
   }
 }

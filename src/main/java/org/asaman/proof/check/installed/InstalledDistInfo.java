@@ -19,49 +19,56 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// A `.dist-info` folder of an environment. All that it says is only a claim.
 ///
-/// @param site the `site-packages` that holds it
-/// @param info its own path
-record InstalledDistInfo(Release release, DiskFileTree files, String site, String info) {
-  private static final int MOST_RECORD = 64 << 20;
+/// @param sitePackagesPath the `site-packages` that holds it
+/// @param distInfoPath its own path
+record InstalledDistInfo(
+    Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
+  private static final int MAX_RECORD_BYTES = 64 << 20;
 
-  private static final Pattern INSTALLER_NOTE =
+  private static final Pattern INSTALLER_METADATA_PATTERN =
       Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
 
   /// Empty for a folder such as `~ip-24.0.dist-info`: its files then belong to no package.
-  static Optional<InstalledDistInfo> at(DiskFileTree files, String site, String folder) {
+  static Optional<InstalledDistInfo> fromDirectory(
+      DiskFileTree files, String sitePackagesPath, String directoryName) {
     try {
-      return Optional.of(folder)
-          .filter(name -> name.endsWith(WheelFileTree.INFO) && name.contains("-"))
-          .map(name -> Release.parse(name.replace(WheelFileTree.INFO, "").replaceFirst("-", "==")))
-          .map(release -> new InstalledDistInfo(release, files, site, site + folder));
+      return Optional.of(directoryName)
+          .filter(name -> name.endsWith(WheelFileTree.DIST_INFO_DIRECTORY) && name.contains("-"))
+          .map(name ->
+              Release.parse(
+                  name.replace(WheelFileTree.DIST_INFO_DIRECTORY, "").replaceFirst("-", "==")))
+          .map(release ->
+              new InstalledDistInfo(
+                  release, files, sitePackagesPath, sitePackagesPath + directoryName));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
   boolean hasDirectUrl() {
-    return files.has(info + "direct_url.json");
+    return files.hasFile(distInfoPath + "direct_url.json");
   }
 
   /// The folder that it claims to be installed from.
-  Optional<UrlOrPathRequirement> origin() {
+  Optional<UrlOrPathRequirement> readSourceDirectory() {
     return files
-        .content(info + "direct_url.json")
-        .flatMap(note -> DirectUrlJson.parseSourceFolder(note, release.name()));
+        .readBytes(distInfoPath + "direct_url.json")
+        .flatMap(directUrlJson -> DirectUrlJson.parseSourceFolder(directUrlJson, release.name()));
   }
 
   /// Whether an installer writes this file itself, whatever the wheel has there.
-  boolean isInstallerNote(String path) {
-    return path.startsWith(info) && INSTALLER_NOTE.matcher(path.substring(info.length())).matches();
+  boolean isInstallerMetadata(String path) {
+    return path.startsWith(distInfoPath)
+        && INSTALLER_METADATA_PATTERN.matcher(path.substring(distInfoPath.length())).matches();
   }
 
   /// Those notes that hold nothing but text.
-  Stream<String> installerNotes() {
-    return files.below(info).stream()
-        .filter(this::isInstallerNote)
+  Stream<String> listInstallerMetadata() {
+    return files.pathsUnder(distInfoPath).stream()
+        .filter(this::isInstallerMetadata)
         .filter(path ->
             files
-                .content(path, MOST_RECORD)
+                .readBytes(path, MAX_RECORD_BYTES)
                 .filter(
                     path.endsWith(".json")
                         ? FileContentClassifier::isJson
@@ -70,28 +77,32 @@ record InstalledDistInfo(Release release, DiskFileTree files, String site, Strin
   }
 
   /// The regular files that its `RECORD` lists.
-  List<String> recorded() {
-    return entries().stream().map(this::path).filter(files::isRegular).distinct().toList();
+  List<String> listRecordedFiles() {
+    return readRecordEntries().stream()
+        .map(this::toEnvironmentPath)
+        .filter(files::isRegularFile)
+        .distinct()
+        .toList();
   }
 
   /// The files that its `RECORD` lists with a hash, if all still have that hash.
-  Optional<List<String>> unchanged() {
-    List<WheelRecordFile.Entry> hashed =
-        entries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
-    return !hashed.isEmpty()
-            && hashed.stream()
+  Optional<List<String>> listFilesIfUnmodified() {
+    List<WheelRecordFile.Entry> hashedEntries =
+        readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
+    return !hashedEntries.isEmpty()
+            && hashedEntries.stream()
                 .allMatch(entry ->
-                    files.isRegular(path(entry))
-                        && entry.hasSha256(files.fingerprint(path(entry)).sha256()))
-        ? Optional.of(hashed.stream().map(this::path).toList())
+                    files.isRegularFile(toEnvironmentPath(entry))
+                        && entry.hasSha256(files.fingerprint(toEnvironmentPath(entry)).sha256()))
+        ? Optional.of(hashedEntries.stream().map(this::toEnvironmentPath).toList())
         : Optional.empty();
   }
 
-  private List<WheelRecordFile.Entry> entries() {
+  private List<WheelRecordFile.Entry> readRecordEntries() {
     try {
       return files
-          .content(info + "RECORD", MOST_RECORD)
-          .map(list -> WheelRecordFile.parse(list, ArchiveLimits.DEFAULT.maxMembers()))
+          .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
+          .map(content -> WheelRecordFile.parse(content, ArchiveLimits.DEFAULT.maxMembers()))
           .orElse(List.of());
     } catch (IllegalArgumentException _) {
       return List.of();
@@ -99,14 +110,16 @@ record InstalledDistInfo(Release release, DiskFileTree files, String site, Strin
   }
 
   /// A `RECORD` may give absolute paths, as Poetry's does for the project itself.
-  private String path(WheelRecordFile.Entry entry) {
+  private String toEnvironmentPath(WheelRecordFile.Entry entry) {
     try {
-      Path folder = files.file(info + "RECORD").resolveSibling("..").normalize();
+      Path sitePackages =
+          files.toDiskPath(distInfoPath + "RECORD").resolveSibling("..").normalize();
       Path file = Path.of(entry.path());
       return ArchiveMemberPaths.join(
-          site,
+          sitePackagesPath,
           PortablePath.relativize(
-              folder, file.isAbsolute() ? PathCanonicalizer.of(file) : folder.resolve(file)));
+              sitePackages,
+              file.isAbsolute() ? PathCanonicalizer.of(file) : sitePackages.resolve(file)));
     } catch (IllegalArgumentException _) {
       return "";
     }

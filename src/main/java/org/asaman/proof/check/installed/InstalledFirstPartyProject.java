@@ -22,122 +22,141 @@ import org.asaman.proof.tree.DiskFileTree;
 
 /// A project of the user's that is installed from its folder.
 public record InstalledFirstPartyProject(
-    InstalledDistInfo installed, Path folder, StaticallyAnalyzedProject settings) {
+    InstalledDistInfo distInfo, Path directory, StaticallyAnalyzedProject analyzedProject) {
   /// The installer's note only says where to look. The user's files must confirm both the folder
   /// and the name.
-  static List<InstalledFirstPartyProject> in(VirtualEnvironment environment) {
-    FirstPartyProjectDetector local =
+  static List<InstalledFirstPartyProject> findAll(VirtualEnvironment environment) {
+    FirstPartyProjectDetector projectDetector =
         new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
     Supplier<Optional<ProjectLockedPackages>> lock =
-        new Lazy<>(() -> ProjectLockedPackages.of(environment));
+        new Lazy<>(() -> ProjectLockedPackages.findForEnvironment(environment));
     return environment.packages().stream()
-        .flatMap(installed -> of(installed, local, lock).stream())
-        .filter(project -> !project.folder().startsWith(environment.realRoot()))
+        .flatMap(distInfo -> fromDistInfo(distInfo, projectDetector, lock).stream())
+        .filter(project -> !project.directory().startsWith(environment.realRoot()))
         .toList();
   }
 
-  private static Optional<InstalledFirstPartyProject> of(
-      InstalledDistInfo installed,
-      FirstPartyProjectDetector local,
+  private static Optional<InstalledFirstPartyProject> fromDistInfo(
+      InstalledDistInfo distInfo,
+      FirstPartyProjectDetector projectDetector,
       Supplier<Optional<ProjectLockedPackages>> lock) {
-    ProjectName name = installed.release().name();
-    Optional<UrlOrPathRequirement> origin = installed.origin();
-    boolean editable = origin.filter(UrlOrPathRequirement::editable).isPresent();
-    return origin
-        .flatMap(note -> note.resolveFolder(Path.of("")))
+    ProjectName name = distInfo.release().name();
+    Optional<UrlOrPathRequirement> claimedSource = distInfo.readSourceDirectory();
+    boolean isEditable = claimedSource.filter(UrlOrPathRequirement::editable).isPresent();
+    return claimedSource
+        .flatMap(directUrl -> directUrl.resolveFolder(Path.of("")))
         .map(PathCanonicalizer::of)
-        .filter(folder ->
-            local.isInWorkspace(folder)
-                || local.isUvSource(folder)
-                || lock.get().filter(one -> one.hasFolder(name, folder)).isPresent()
-                || (local.isInsideProject(folder)
-                    && lock.get().map(one -> one.hasOwn(name)).orElse(editable)))
-        .filter(folder ->
-            StaticallyAnalyzedProject.SETTINGS.stream()
-                .map(folder::resolve)
+        .filter(directory ->
+            projectDetector.isInWorkspace(directory)
+                || projectDetector.isUvSource(directory)
+                || lock.get()
+                    .filter(lockedPackages -> lockedPackages.hasLocalProjectAt(name, directory))
+                    .isPresent()
+                || (projectDetector.isInsideProject(directory)
+                    && lock.get()
+                        .map(lockedPackages -> lockedPackages.hasLocalProject(name))
+                        .orElse(isEditable)))
+        .filter(directory ->
+            StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
+                .map(directory::resolve)
                 .anyMatch(Files::exists))
-        .map(folder -> read(installed, folder))
+        .map(directory -> read(distInfo, directory))
         .filter(project ->
-            project.settings.declaresRelease()
-                || (project.computesName()
-                    && lock.get().map(one -> one.pins(name).isEmpty()).orElse(true)));
+            project.analyzedProject.declaresReleaseName()
+                || (project.hasDynamicName()
+                    && lock.get()
+                        .map(lockedPackages -> lockedPackages.lockedVersions(name).isEmpty())
+                        .orElse(true)));
   }
 
-  private static InstalledFirstPartyProject read(InstalledDistInfo installed, Path folder) {
-    DiskFileTree files = DiskFileTree.trusted(folder, InstalledFirstPartyProject::isMadeByTools);
+  private static InstalledFirstPartyProject read(InstalledDistInfo distInfo, Path directory) {
+    DiskFileTree files =
+        DiskFileTree.scanTrusted(directory, InstalledFirstPartyProject::isGeneratedDirectory);
     return new InstalledFirstPartyProject(
-        installed, folder, StaticallyAnalyzedProject.read(files, installed.release()));
+        distInfo, directory, StaticallyAnalyzedProject.analyze(files, distInfo.release()));
   }
 
   /// The files of a project and the folders that hold them, without caches and environments.
-  public static Stream<Path> entries(Path folder) {
-    DiskFileTree files = DiskFileTree.trusted(folder, InstalledFirstPartyProject::isMadeByTools);
+  public static Stream<Path> listFilesAndDirectories(Path directory) {
+    DiskFileTree files =
+        DiskFileTree.scanTrusted(directory, InstalledFirstPartyProject::isGeneratedDirectory);
     return files.paths().stream()
-        .map(files::file)
+        .map(files::toDiskPath)
         .flatMap(file ->
-            Stream.iterate(file, each -> each != null && each.startsWith(folder), Path::getParent))
+            Stream.iterate(
+                file,
+                ancestor -> ancestor != null && ancestor.startsWith(directory),
+                Path::getParent))
         .distinct();
   }
 
-  private static boolean isMadeByTools(Path folder) {
-    return folder.endsWith(".git") || GeneratedDirectoryDetector.isGenerated(folder);
+  private static boolean isGeneratedDirectory(Path directory) {
+    return directory.endsWith(".git") || GeneratedDirectoryDetector.isGenerated(directory);
   }
 
-  private boolean computesName() {
-    return settings.metadata().name().isEmpty() && settings.files().has("setup.py");
+  private boolean hasDynamicName() {
+    return analyzedProject.metadata().name().isEmpty()
+        && analyzedProject.files().hasFile("setup.py");
   }
 
   Release release() {
-    return installed.release();
+    return distInfo.release();
   }
 
   /// Whether a path leads to the project's own files, and not into an environment, a cache or an
   /// archive there.
   ///
-  /// @param wheels a folder whose content came from somebody else
-  boolean contains(Path path, Optional<Path> wheels) {
+  /// @param wheelhouse a folder whose content came from somebody else
+  boolean contains(Path path, Optional<Path> wheelhouse) {
     if (!path.isAbsolute()
         || !path.equals(path.normalize())
         || PathCanonicalizer.passesThroughProc(path)
         || Stream.iterate(path, Objects::nonNull, Path::getParent)
             .map(PathCanonicalizer::of)
-            .anyMatch(each -> !folder.startsWith(each) && VirtualEnvironment.isEnvironment(each))) {
+            .anyMatch(ancestor ->
+                !directory.startsWith(ancestor) && VirtualEnvironment.isEnvironment(ancestor))) {
       return false;
     }
-    Path real =
+    Path realPath =
         PathCanonicalizer.of(
             Stream.iterate(path, Objects::nonNull, Path::getParent)
                 .filter(Files::exists)
                 .findFirst()
                 .orElse(path));
-    return real.startsWith(folder)
-        && (Files.isDirectory(real)
-            || ArchiveMemberPaths.module(String.valueOf(real.getFileName())).isPresent())
-        && Stream.iterate(real, each -> !each.equals(folder), Path::getParent)
-            .noneMatch(each ->
-                isMadeByTools(each) || wheels.map(PathCanonicalizer::of).equals(Optional.of(each)));
+    return realPath.startsWith(directory)
+        && (Files.isDirectory(realPath)
+            || ArchiveMemberPaths.toModulePath(String.valueOf(realPath.getFileName())).isPresent())
+        && Stream.iterate(realPath, ancestor -> !ancestor.equals(directory), Path::getParent)
+            .noneMatch(ancestor ->
+                isGeneratedDirectory(ancestor)
+                    || wheelhouse.map(PathCanonicalizer::of).equals(Optional.of(ancestor)));
   }
 
   /// Whether its settings declare an entry point. One that code computes must name a module of the
   /// project.
-  boolean declares(String entryPoint) {
-    PartiallyKnownList<String> declared = settings.metadata().entryPoints();
+  boolean declaresEntryPoint(String entryPoint) {
+    PartiallyKnownList<String> declaredEntryPoints = analyzedProject.metadata().entryPoints();
     String module = entryPoint.replaceFirst("^.*? = ([^:\\[]*).*", "$1").replace('.', '/');
-    return declared.possible().contains(entryPoint)
-        || (declared.open()
+    return declaredEntryPoints.possibleItems().contains(entryPoint)
+        || (declaredEntryPoints.mayHaveUnknownItems()
             && Stream.of(".py", "/__init__.py")
-                .flatMap(suffix -> settings.plan().source(module + suffix).stream())
-                .anyMatch(settings.files()::has));
+                .flatMap(suffix ->
+                    analyzedProject.predictedContents().findSourcePath(module + suffix).stream())
+                .anyMatch(analyzedProject.files()::hasFile));
   }
 
   /// The files of the project that a build may copy to a path of its wheel.
-  Stream<String> sources(String wheelPath) {
-    String ending = "/" + wheelPath.replaceFirst("^\\.data/\\w+/", "");
-    Optional<String> planned = settings.plan().source(wheelPath).filter(settings.files()::has);
-    return planned.isEmpty()
-            && settings.plan().isOpen()
-            && !FileExecutionRisk.runsAtStart(wheelPath)
-        ? settings.files().paths().stream().filter(path -> ("/" + path).endsWith(ending))
-        : planned.stream();
+  Stream<String> findCandidateSources(String wheelPath) {
+    String pathSuffix = "/" + wheelPath.replaceFirst("^\\.data/\\w+/", "");
+    Optional<String> predictedSource =
+        analyzedProject
+            .predictedContents()
+            .findSourcePath(wheelPath)
+            .filter(analyzedProject.files()::hasFile);
+    return predictedSource.isEmpty()
+            && analyzedProject.predictedContents().isIncomplete()
+            && !FileExecutionRisk.runsAtPythonStartup(wheelPath)
+        ? analyzedProject.files().paths().stream().filter(path -> ("/" + path).endsWith(pathSuffix))
+        : predictedSource.stream();
   }
 }

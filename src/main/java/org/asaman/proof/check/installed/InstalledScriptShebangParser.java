@@ -18,87 +18,99 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// The start of an installed script, where installers name the environment's own Python.
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
   /// The kernel cuts a first line at 255 bytes.
-  private static final int MOST_PATH = 230;
+  private static final int MAX_SHEBANG_PATH_CHARS = 230;
 
-  private static final Pattern DIRECT = Pattern.compile("#!([^\r\n]+)\r?\n");
+  private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
 
   /// For paths that are long or have spaces, the shell starts Python.
-  private static final Pattern BY_SHELL =
+  private static final Pattern SHELL_WRAPPER_PATTERN =
       Pattern.compile("#!/bin/sh\n'{3}exec' ([^\r\n]+) \"\\$0\" \"\\$@\"\n' '{3}\n");
 
   /// How `uv venv --relocatable` makes a script find its own folder.
-  private static final List<String> OWN_FOLDER =
+  private static final List<String> SCRIPT_DIRECTORY_EXPRESSIONS =
       List.of(
           "\"$(dirname -- \"$(realpath -- \"$0\")\")\"/",
           "\"$(CDPATH= cd -- \"$(dirname -- \"$0\")\" && echo \"$PWD\")\"/");
 
-  private static final Pattern PROGRAM =
+  private static final Pattern PYTHON_COMMAND_PATTERN =
       Pattern.compile("(.*?)(pythonw?[0-9.]*t?(?:\\.exe)?)(['\"]?)");
 
   /// The kernel, the shell and Python all read such a path as one word.
-  private static final Pattern PLAIN_PATH =
+  private static final Pattern PLAIN_PATH_PATTERN =
       Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
 
   /// What follows the start of a script; empty if that runs anything but the environment's Python.
-  Optional<byte[]> body(String path) {
-    return body(path, "");
+  Optional<byte[]> readBody(String path) {
+    return readBody(path, "");
   }
 
-  /// An installed script with the first line of its original; empty as for [#body].
-  Optional<byte[]> restore(String path, byte[] original) {
-    String text = FileContentClassifier.text(original);
-    String first = text.substring(0, text.indexOf('\n') + 1);
-    String options = first.stripTrailing().replaceFirst("^#!.*?python\\S*", "");
-    return body(path)
-        .or(() -> body(path, options))
+  /// An installed script with the first line of its original; empty as for [#readBody].
+  Optional<byte[]> readWithOriginalShebang(String path, byte[] original) {
+    String text = FileContentClassifier.decodeLatin1(original);
+    String originalShebang = text.substring(0, text.indexOf('\n') + 1);
+    String interpreterOptions =
+        originalShebang.stripTrailing().replaceFirst("^#!.*?python\\S*", "");
+    return readBody(path)
+        .or(() -> readBody(path, interpreterOptions))
         .map(body ->
-            (first + FileContentClassifier.text(body)).getBytes(StandardCharsets.ISO_8859_1));
+            (originalShebang + FileContentClassifier.decodeLatin1(body))
+                .getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private Optional<byte[]> body(String path, String options) {
-    byte[] script = environment.files().content(path).orElse(new byte[0]);
-    Matcher start = BY_SHELL.matcher(FileContentClassifier.text(script));
-    boolean byShell = start.lookingAt();
-    if (!(byShell || start.usePattern(DIRECT).lookingAt()) || !start.group(1).endsWith(options)) {
+  private Optional<byte[]> readBody(String path, String interpreterOptions) {
+    byte[] script = environment.files().readBytes(path).orElse(new byte[0]);
+    Matcher shebang = SHELL_WRAPPER_PATTERN.matcher(FileContentClassifier.decodeLatin1(script));
+    boolean usesShellWrapper = shebang.lookingAt();
+    if (!(usesShellWrapper || shebang.usePattern(DIRECT_SHEBANG_PATTERN).lookingAt())
+        || !shebang.group(1).endsWith(interpreterOptions)) {
       return Optional.empty();
     }
     String command =
-        new String(script, start.start(1), start.group(1).length() - options.length(), UTF_8);
-    return isOwnPython(command, byShell)
-        ? Optional.of(Arrays.copyOfRange(script, start.end(), script.length))
+        new String(
+            script,
+            shebang.start(1),
+            shebang.group(1).length() - interpreterOptions.length(),
+            UTF_8);
+    return isEnvironmentPython(command, usesShellWrapper)
+        ? Optional.of(Arrays.copyOfRange(script, shebang.end(), script.length))
         : Optional.empty();
   }
 
-  private boolean isOwnPython(String command, boolean byShell) {
-    Matcher program = PROGRAM.matcher(command);
-    if (!program.matches()
-        || !environment.files().has(VirtualEnvironment.bin() + program.group(2))) {
+  private boolean isEnvironmentPython(String command, boolean usesShellWrapper) {
+    Matcher commandMatcher = PYTHON_COMMAND_PATTERN.matcher(command);
+    if (!commandMatcher.matches()
+        || !environment
+            .files()
+            .hasFile(VirtualEnvironment.scriptsDirectory() + commandMatcher.group(2))) {
       return false;
     }
-    String folder = program.group(1);
-    String quote = program.group(3);
-    if (byShell && OWN_FOLDER.stream().anyMatch(form -> folder.equals(form + quote))) {
+    String directory = commandMatcher.group(1);
+    String quote = commandMatcher.group(3);
+    if (usesShellWrapper
+        && SCRIPT_DIRECTORY_EXPRESSIONS.stream()
+            .anyMatch(expression -> directory.equals(expression + quote))) {
       return true;
     }
-    return (byShell || quote.isEmpty() || OperatingSystem.isWindows())
-        && folder.startsWith(quote)
-        && isOwnBin(folder.substring(quote.length()).replace("'\"'\"'", "'"));
+    return (usesShellWrapper || quote.isEmpty() || OperatingSystem.isWindows())
+        && directory.startsWith(quote)
+        && isEnvironmentScriptsDirectory(
+            directory.substring(quote.length()).replace("'\"'\"'", "'"));
   }
 
   /// Python finds its environment by this path, so a link to the same program does not do.
-  private boolean isOwnBin(String folder) {
+  private boolean isEnvironmentScriptsDirectory(String directory) {
     try {
-      Path bin = Path.of(folder);
-      Path root = bin.resolveSibling("");
-      boolean known =
+      Path scriptsDirectory = Path.of(directory);
+      Path root = scriptsDirectory.resolveSibling("");
+      boolean isEnvironmentRoot =
           root.equals(environment.realRoot())
               || root.equals(environment.root().toAbsolutePath().normalize());
-      return folder.endsWith(bin.getFileSystem().getSeparator())
-          && bin.endsWith(VirtualEnvironment.bin())
-          && (known
-              || (PLAIN_PATH.matcher(folder).matches()
+      return directory.endsWith(scriptsDirectory.getFileSystem().getSeparator())
+          && scriptsDirectory.endsWith(VirtualEnvironment.scriptsDirectory())
+          && (isEnvironmentRoot
+              || (PLAIN_PATH_PATTERN.matcher(directory).matches()
                   && root.isAbsolute()
-                  && folder.length() < MOST_PATH
+                  && directory.length() < MAX_SHEBANG_PATH_CHARS
                   && Stream.of(root, root.normalize())
                       .map(PathCanonicalizer::of)
                       .allMatch(environment.realRoot()::equals)));

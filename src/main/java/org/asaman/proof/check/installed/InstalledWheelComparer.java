@@ -21,100 +21,109 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// Compares the files of one wheel with those that are installed in their places.
 public final class InstalledWheelComparer {
-  private static final Pattern DATA = Pattern.compile("(?s)[^/]+\\.data/([^/]+)/(.+)");
+  private static final Pattern DATA_MEMBER_PATTERN =
+      Pattern.compile("(?s)[^/]+\\.data/([^/]+)/(.+)");
 
   private final VirtualEnvironment environment;
-  private final Set<String> paths = new HashSet<>();
-  private final Map<String, VerificationFinding> changes = new TreeMap<>();
-  private final List<EntryPointScript> launchers;
+  private final Set<String> installPaths = new HashSet<>();
+  private final Map<String, VerificationFinding> findingsByPath = new TreeMap<>();
+  private final List<EntryPointScript> entryPointScripts;
 
   public InstalledWheelComparer(
       VirtualEnvironment environment, Release release, WheelFileHashes wheel) {
-    InstalledDistInfo installed = environment.installed(release);
+    InstalledDistInfo distInfo = environment.distInfo(release);
     this.environment = environment;
-    this.launchers = wheel.launchers(environment);
-    Map<String, String> differing = new TreeMap<>();
+    this.entryPointScripts = wheel.entryPointScripts(environment);
+    Map<String, String> differingPathsByMember = new TreeMap<>();
     wheel
-        .sha256()
+        .sha256ByPath()
         .forEach((member, sha256) ->
-            place(member, installed.site())
-                .filter(path -> !installed.isInstallerNote(path))
+            resolveInstallPath(member, distInfo.sitePackagesPath())
+                .filter(path -> !distInfo.isInstallerMetadata(path))
                 .ifPresent(path -> {
-                  paths.add(path);
+                  installPaths.add(path);
                   if (!environment.files().hasHash(path, sha256)) {
-                    differing.put(member, path);
+                    differingPathsByMember.put(member, path);
                   }
                 }));
-    if (!differing.isEmpty()) {
+    if (!differingPathsByMember.isEmpty()) {
       try (WheelFileTree archive = WheelFileHashes.open(wheel.file())) {
-        differing.forEach((member, path) -> explain(archive, member, path));
+        differingPathsByMember.forEach((member, path) -> recordDifference(archive, member, path));
       }
     }
   }
 
   /// The files that installing a wheel would write, named from `site-packages`.
-  public static List<String> members(VirtualEnvironment environment, WheelFileHashes wheel) {
+  public static List<String> listFilesToInstall(
+      VirtualEnvironment environment, WheelFileHashes wheel) {
     return Stream.concat(
-            wheel.sha256().keySet().stream()
-                .flatMap(member -> place(member, environment.site()).stream()),
-            wheel.launchers(environment).stream().map(EntryPointScript::path))
-        .map(environment::member)
+            wheel.sha256ByPath().keySet().stream()
+                .flatMap(
+                    member -> resolveInstallPath(member, environment.sitePackagesPath()).stream()),
+            wheel.entryPointScripts(environment).stream().map(EntryPointScript::path))
+        .map(environment::relativizeToSitePackages)
         .toList();
   }
 
   /// Empty for C headers, which each installer puts elsewhere.
-  private static Optional<String> place(String member, String site) {
-    Matcher data = DATA.matcher(member);
-    if (!data.matches()) {
-      return Optional.of(site + member);
+  private static Optional<String> resolveInstallPath(String member, String sitePackagesPath) {
+    Matcher dataMatcher = DATA_MEMBER_PATTERN.matcher(member);
+    if (!dataMatcher.matches()) {
+      return Optional.of(sitePackagesPath + member);
     }
-    return switch (data.group(1)) {
-      case "purelib", "platlib" -> Optional.of(site + data.group(2));
-      case "scripts" -> Optional.of(VirtualEnvironment.bin() + data.group(2));
-      case "data" -> Optional.of(data.group(2));
+    return switch (dataMatcher.group(1)) {
+      case "purelib", "platlib" -> Optional.of(sitePackagesPath + dataMatcher.group(2));
+      case "scripts" -> Optional.of(VirtualEnvironment.scriptsDirectory() + dataMatcher.group(2));
+      case "data" -> Optional.of(dataMatcher.group(2));
       default -> Optional.empty();
     };
   }
 
   /// Records how a file differs, unless the installer has only set the first line of a script.
-  private void explain(WheelFileTree wheel, String member, String path) {
+  private void recordDifference(WheelFileTree wheel, String member, String path) {
     DiskFileTree files = environment.files();
-    if (!files.has(path)) {
-      changes.put(path, environment.finding(FindingType.INSTALLED_REMOVED, path));
-    } else if (files.isLink(path)) {
-      changes.put(path, environment.finding(FindingType.INSTALLED_LINK, path));
+    if (!files.hasFile(path)) {
+      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_REMOVED, path));
+    } else if (files.isSymlink(path)) {
+      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_LINK, path));
     } else {
-      byte[] packed = wheel.head(member, FileTree.MOST_TEXT + 1);
-      byte[] found = files.head(path, FileTree.MOST_TEXT);
-      if (path.startsWith(VirtualEnvironment.bin())
-          && FileContentClassifier.text(packed).startsWith("#!python")) {
-        found = new InstalledScriptShebangParser(environment).restore(path, packed).orElse(found);
-        if (found.length < FileTree.MOST_TEXT && Arrays.equals(found, packed)) {
+      byte[] wheelContent = wheel.readFirstBytes(member, FileTree.MAX_CONTENT_BYTES + 1);
+      byte[] installedContent = files.readFirstBytes(path, FileTree.MAX_CONTENT_BYTES);
+      if (path.startsWith(VirtualEnvironment.scriptsDirectory())
+          && FileContentClassifier.decodeLatin1(wheelContent).startsWith("#!python")) {
+        installedContent =
+            new InstalledScriptShebangParser(environment)
+                .readWithOriginalShebang(path, wheelContent)
+                .orElse(installedContent);
+        if (installedContent.length < FileTree.MAX_CONTENT_BYTES
+            && Arrays.equals(installedContent, wheelContent)) {
           return;
         }
       }
-      changes.put(
+      findingsByPath.put(
           path,
-          environment.finding(
-              FindingType.INSTALLED_CHANGED, path, FindingCollector.firstAdded(found, packed)));
+          environment.createFinding(
+              FindingType.INSTALLED_CHANGED,
+              path,
+              FindingCollector.findFirstAddedLine(installedContent, wheelContent)));
     }
   }
 
   /// How many files of the wheel are not installed as it has them.
-  public int distance() {
-    return changes.size();
+  public int differenceCount() {
+    return findingsByPath.size();
   }
 
-  Set<String> paths() {
-    return paths;
+  Set<String> installPaths() {
+    return installPaths;
   }
 
   /// The finding for each path that differs.
-  Map<String, VerificationFinding> changes() {
-    return changes;
+  Map<String, VerificationFinding> findingsByPath() {
+    return findingsByPath;
   }
 
-  List<EntryPointScript> launchers() {
-    return launchers;
+  List<EntryPointScript> entryPointScripts() {
+    return entryPointScripts;
   }
 }

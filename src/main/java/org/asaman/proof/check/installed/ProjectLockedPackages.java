@@ -26,64 +26,69 @@ import org.asaman.proof.model.DependencyToVerify;
 /// The packages that the project around an environment locks, in any group or extra and for any
 /// platform.
 ///
-/// @param files one lock, or all the requirements files that stand for one
-/// @param project the name of the project itself, which most locks leave out
+/// @param lockFiles one lock, or all the requirements files that stand for one
+/// @param projectName the name of the project itself, which most locks leave out
 public record ProjectLockedPackages(
-    List<Path> files, List<RequirementLine> lines, Optional<ProjectName> project) {
+    List<Path> lockFiles, List<RequirementLine> requirements, Optional<ProjectName> projectName) {
   /// The lock of the folder that holds the environment, or else that of the current folder.
-  public static Optional<ProjectLockedPackages> of(VirtualEnvironment environment) {
-    return in(ProjectDependencyFiles.projectFolderOf(environment.root().normalize()))
-        .or(() -> in(Path.of("")));
+  public static Optional<ProjectLockedPackages> findForEnvironment(VirtualEnvironment environment) {
+    return findInDirectory(ProjectDependencyFiles.projectFolderOf(environment.root().normalize()))
+        .or(() -> findInDirectory(Path.of("")));
   }
 
   /// Requirements files that pin nothing are no lock.
-  public static Optional<ProjectLockedPackages> in(Path project) {
-    List<Path> files =
+  public static Optional<ProjectLockedPackages> findInDirectory(Path projectDirectory) {
+    List<Path> lockFiles =
         Stream.concat(
-                DependencyFileFinder.findForAllGroups(project).stream(),
-                UnixFileOwnership.readConfigIn(project).syncConfigs().stream()
+                DependencyFileFinder.findForAllGroups(projectDirectory).stream(),
+                UnixFileOwnership.readConfigIn(projectDirectory).syncConfigs().stream()
                     .map(SyncCommandConfig::input)
                     .filter(Files::isRegularFile))
             .distinct()
             .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))
             .toList();
-    List<RequirementLine> lines =
-        files.stream().flatMap(file -> DependencyFileReader.readAllEntries(file).stream()).toList();
-    boolean locks =
-        files.stream()
+    List<RequirementLine> requirements =
+        lockFiles.stream()
+            .flatMap(file -> DependencyFileReader.readAllEntries(file).stream())
+            .toList();
+    boolean hasLockedRequirements =
+        lockFiles.stream()
                 .anyMatch(file ->
                     DependencyFileReader.isLock(file)
                         || RequirementsReader.isGeneratedByResolver(file))
-            || lines.stream()
+            || requirements.stream()
                 .anyMatch(
                     line -> DependencyToVerify.of(line).isPresent() || !line.hashes().isEmpty());
-    return locks
+    return hasLockedRequirements
         ? Optional.of(
-            new ProjectLockedPackages(files, lines, FirstPartyProjectDetector.readName(project)))
+            new ProjectLockedPackages(
+                lockFiles, requirements, FirstPartyProjectDetector.readName(projectDirectory)))
         : Optional.empty();
   }
 
-  public boolean names(ProjectName name) {
-    return linesOf(name).findAny().isPresent();
+  public boolean containsPackage(ProjectName name) {
+    return findRequirements(name).findAny().isPresent();
   }
 
   /// If one line pins the package, a looser line elsewhere permits no other version.
-  public boolean has(Release release) {
-    boolean pinned = !pins(release.name()).isEmpty();
-    return (!pinned && project.equals(Optional.of(release.name())))
-        || linesOf(release.name())
+  public boolean allowsRelease(Release release) {
+    boolean isPinned = !lockedVersions(release.name()).isEmpty();
+    return (!isPinned && projectName.equals(Optional.of(release.name())))
+        || findRequirements(release.name())
             .anyMatch(line ->
                 switch (line.target()) {
-                  case RequirementTarget.NonIndexDependency other ->
-                      other.version().map(release.version()::equals).orElse(true);
-                  case RequirementTarget.Invalid odd ->
-                      odd.version().equals(Optional.of(release.version()));
+                  case RequirementTarget.NonIndexDependency nonIndexTarget ->
+                      nonIndexTarget.version().map(release.version()::equals).orElse(true);
+                  case RequirementTarget.Invalid invalidTarget ->
+                      invalidTarget.version().equals(Optional.of(release.version()));
                   // Without hashes, `==1.0` also permits `1.0+cpu`.
-                  case RequirementTarget.Named named ->
-                      named.allows(release.version())
+                  case RequirementTarget.Named namedTarget ->
+                      namedTarget.allows(release.version())
                           && DependencyToVerify.of(line)
-                              .map(pin -> line.hashes().isEmpty() || pin.release().equals(release))
-                              .orElse(!pinned);
+                              .map(lockedRequirement ->
+                                  line.hashes().isEmpty()
+                                      || lockedRequirement.release().equals(release))
+                              .orElse(!isPinned);
                   case RequirementTarget.Url _, RequirementTarget.ArchivePath _ ->
                       new UrlOrPathRequirement(
                               line.project(),
@@ -99,40 +104,43 @@ public record ProjectLockedPackages(
                 });
   }
 
-  public List<Version> pins(ProjectName name) {
-    return linesOf(name)
+  public List<Version> lockedVersions(ProjectName name) {
+    return findRequirements(name)
         .flatMap(line -> DependencyToVerify.of(line).stream())
-        .map(pin -> pin.release().version())
+        .map(lockedRequirement -> lockedRequirement.release().version())
         .distinct()
         .toList();
   }
 
   /// Whether it lists a folder of the user's under this name. A line such as `-e libs/tool` has no
   /// name if only `setup.py` states one.
-  boolean hasOwn(ProjectName name) {
-    return lines.stream()
+  boolean hasLocalProject(ProjectName name) {
+    return requirements.stream()
         .map(RequirementLine::target)
         .filter(RequirementTarget.WorkspaceProject.class::isInstance)
-        .anyMatch(own -> own.name().map(name::equals).orElseGet(() -> !names(name)));
+        .anyMatch(localProject ->
+            localProject.name().map(name::equals).orElseGet(() -> !containsPackage(name)));
   }
 
   /// Whether a lock takes this package from this real path, wherever that lies.
-  boolean hasFolder(ProjectName name, Path folder) {
+  boolean hasLocalProjectAt(ProjectName name, Path directory) {
     DependencyFileReader reader =
         new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
-    return names(name)
-        && files.stream()
+    return containsPackage(name)
+        && lockFiles.stream()
             .filter(DependencyFileReader::isLock)
             .flatMap(file -> reader.parse(file).entriesForBuild().stream())
             .anyMatch(line ->
-                line.target() instanceof RequirementTarget.WorkspaceProject own
-                    && own.name().equals(Optional.of(name))
-                    && own.folder()
-                        .filter(one -> PathCanonicalizer.of(one.path()).equals(folder))
+                line.target() instanceof RequirementTarget.WorkspaceProject localProject
+                    && localProject.name().equals(Optional.of(name))
+                    && localProject
+                        .folder()
+                        .filter(lockedDirectory ->
+                            PathCanonicalizer.of(lockedDirectory.path()).equals(directory))
                         .isPresent());
   }
 
-  private Stream<RequirementLine> linesOf(ProjectName name) {
-    return lines.stream().filter(line -> line.project().equals(Optional.of(name)));
+  private Stream<RequirementLine> findRequirements(ProjectName name) {
+    return requirements.stream().filter(line -> line.project().equals(Optional.of(name)));
   }
 }

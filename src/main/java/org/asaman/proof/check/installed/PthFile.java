@@ -14,41 +14,42 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// lines to the path.
 ///
 /// @param lines without empty lines and comments
-record PthFile(Path site, List<String> lines) {
+record PthFile(Path sitePackages, List<String> lines) {
   /// Versions of Python differ in whether they end a line at these, or strip them.
-  private static final Pattern AMBIGUOUS =
+  private static final Pattern AMBIGUOUS_CHARACTERS =
       Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\uFEFF\\uFFFD]|^\\p{Z}|\\p{Z}$");
 
   /// Empty for any other file, and for one that is too large to read.
-  static Optional<PthFile> at(VirtualEnvironment environment, String path) {
+  static Optional<PthFile> read(VirtualEnvironment environment, String path) {
     return environment
-        .siteOf(path)
-        .filter(site -> path.endsWith(".pth") && ArchiveMemberPaths.folder(path).equals(site))
-        .flatMap(_ -> environment.files().content(path))
+        .findContainingSitePackages(path)
+        .filter(sitePackages ->
+            path.endsWith(".pth") && ArchiveMemberPaths.parentDirectory(path).equals(sitePackages))
+        .flatMap(_ -> environment.files().readBytes(path))
         .map(content ->
             new PthFile(
-                environment.realRoot().resolve(ArchiveMemberPaths.folder(path)),
+                environment.realRoot().resolve(ArchiveMemberPaths.parentDirectory(path)),
                 new String(content, UTF_8)
                     .lines()
                     .map(String::stripTrailing)
                     .filter(line ->
                         !line.isEmpty()
-                            && (!line.startsWith("#") || AMBIGUOUS.matcher(line).find()))
+                            && (!line.startsWith("#") || AMBIGUOUS_CHARACTERS.matcher(line).find()))
                     .toList()));
   }
 
   /// The folders and archives that it adds.
-  Stream<Path> entries() {
+  Stream<Path> sysPathEntries() {
     return lines.stream()
         .filter(line -> !line.startsWith("import "))
-        .flatMap(line -> path(line).stream())
-        .map(site::resolve)
+        .flatMap(line -> parsePath(line).stream())
+        .map(sitePackages::resolve)
         .map(Path::normalize);
   }
 
   /// A path from an untrusted file; empty if Python may read another one there.
-  static Optional<Path> path(String text) {
-    return AMBIGUOUS.matcher(text).find()
+  static Optional<Path> parsePath(String text) {
+    return AMBIGUOUS_CHARACTERS.matcher(text).find()
         ? Optional.empty()
         : ExceptionTranslator.tryParse(() -> Path.of(text));
   }

@@ -13,19 +13,22 @@ import java.util.regex.Pattern;
 /// What Python reads from `pyvenv.cfg`.
 ///
 /// @param home the folder from which Python looks for its standard library
-record PyvenvConfig(Path home, boolean systemSitePackages) {
-  private static final int MOST_BYTES = 32 << 10;
+record PyvenvConfig(Path home, boolean includesSystemSitePackages) {
+  private static final int MAX_FILE_BYTES = 32 << 10;
 
-  private static final Pattern SETTING = Pattern.compile("([\\w-]+) *= *(\\P{Cc}*)");
+  private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w-]+) *= *(\\P{Cc}*)");
 
   /// Empty if the file has no absolute `home`, repeats a key or has a line of another form. Python
   /// has two readers for it: one takes the first value of a key, and the other the last.
-  static Optional<PyvenvConfig> of(VirtualEnvironment environment) {
+  static Optional<PyvenvConfig> read(VirtualEnvironment environment) {
     byte[] content =
-        environment.files().content(VirtualEnvironment.CONFIG, MOST_BYTES).orElse(new byte[0]);
+        environment
+            .files()
+            .readBytes(VirtualEnvironment.CONFIG_FILE_NAME, MAX_FILE_BYTES)
+            .orElse(new byte[0]);
     Map<String, String> values = new HashMap<>();
     for (String line : new String(content, UTF_8).split("\r?\n", -1)) {
-      Matcher setting = SETTING.matcher(line);
+      Matcher setting = SETTING_PATTERN.matcher(line);
       if (!line.matches(" *|#\\P{Cc}*")
           && (!setting.matches()
               || values.put(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2).strip())
@@ -33,9 +36,9 @@ record PyvenvConfig(Path home, boolean systemSitePackages) {
         return Optional.empty();
       }
     }
-    boolean isolated = "false".equalsIgnoreCase(values.get("include-system-site-packages"));
-    return PthFile.path(values.getOrDefault("home", ""))
+    boolean isIsolated = "false".equalsIgnoreCase(values.get("include-system-site-packages"));
+    return PthFile.parsePath(values.getOrDefault("home", ""))
         .filter(Path::isAbsolute)
-        .map(home -> new PyvenvConfig(home, !isolated));
+        .map(home -> new PyvenvConfig(home, !isIsolated));
   }
 }

@@ -17,22 +17,24 @@ import org.asaman.proof.tree.DiskFileTree;
 /// itself, or that the user named.
 public final class VenvBaseInterpreter {
   /// Python 3.14 also makes a link whose name starts with a pi.
-  private static final Pattern PROGRAM =
+  private static final Pattern EXECUTABLE_NAME_PATTERN =
       Pattern.compile("(pythonw?|\\x{1D70B}thon)(3(\\.\\d+)?t?)?(\\.exe)?");
 
   private final VirtualEnvironment environment;
   private final Optional<PyvenvConfig> config;
   private final Optional<PythonInterpreter> interpreter;
 
-  public VenvBaseInterpreter(VirtualEnvironment environment, List<PythonInterpreter> trusted) {
+  public VenvBaseInterpreter(
+      VirtualEnvironment environment, List<PythonInterpreter> trustedInterpreters) {
     this.environment = environment;
-    this.config = PyvenvConfig.of(environment);
+    this.config = PyvenvConfig.read(environment);
     this.interpreter =
-        config.flatMap(read ->
-            trusted.stream()
-                .filter(python -> python.name().minor().equals(environment.python()))
+        config.flatMap(venvConfig ->
+            trustedInterpreters.stream()
+                .filter(python -> python.name().minor().equals(environment.pythonVersion()))
                 .filter(python ->
-                    isHome(read.home(), python) && isHome(read.home().normalize(), python))
+                    isHomeOfInterpreter(venvConfig.home(), python)
+                        && isHomeOfInterpreter(venvConfig.home().normalize(), python))
                 .findFirst());
   }
 
@@ -41,7 +43,7 @@ public final class VenvBaseInterpreter {
   }
 
   /// Why `pyvenv.cfg` leads to code that cannot be checked, and what to do.
-  public Optional<String> obstacle() {
+  public Optional<String> findConfigProblem() {
     if (config.isEmpty()) {
       return Optional.of(
           "has no absolute home, a key twice or a malformed line; create the environment again");
@@ -49,44 +51,49 @@ public final class VenvBaseInterpreter {
     if (interpreter.isEmpty()) {
       return Optional.of(
           "has the home %s, which belongs to no Python that asaman found; if you installed it, name the program in that folder with --python, or create the environment again"
-              .formatted(FindingCollector.shown(config.get().home().toString())));
+              .formatted(FindingCollector.sanitizeDetail(config.get().home().toString())));
     }
     return config
-        .filter(PyvenvConfig::systemSitePackages)
+        .filter(PyvenvConfig::includesSystemSitePackages)
         .map(_ ->
             "lets Python import packages from outside the environment; set include-system-site-packages = false");
   }
 
-  private boolean isHome(Path home, PythonInterpreter python) {
-    List<Path> upwards =
-        Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
+  private boolean isHomeOfInterpreter(Path home, PythonInterpreter python) {
+    List<Path> homeAndAncestors =
+        Stream.iterate(
+                home,
+                directory -> directory != null && directory.getNameCount() > 0,
+                Path::getParent)
             .toList();
     String version = python.name().minor();
     return !PathCanonicalizer.passesThroughProc(home)
-        && upwards.stream()
+        && homeAndAncestors.stream()
             .map(PathCanonicalizer::of)
-            .noneMatch(folder -> folder.startsWith(environment.realRoot()))
+            .noneMatch(directory -> directory.startsWith(environment.realRoot()))
         && Stream.of("python" + version, "python3", "python", "python.exe")
             .map(name -> PathCanonicalizer.of(home.resolve(name)))
             .anyMatch(PathCanonicalizer.of(python.binary())::equals)
-        && (home.equals(python.binary().getParent()) || findsOwnLibrary(home, upwards, python));
+        && (home.equals(python.binary().getParent())
+            || resolvesToOwnStdlib(home, homeAndAncestors, python));
   }
 
   /// A folder with a link to the program may still lead to another standard library: Python takes
   /// the nearest folder above `home` that has one of these files.
-  private static boolean findsOwnLibrary(Path home, List<Path> upwards, PythonInterpreter python) {
-    String library = "python" + python.name().minor();
+  private static boolean resolvesToOwnStdlib(
+      Path home, List<Path> homeAndAncestors, PythonInterpreter python) {
+    String stdlibDirectoryName = "python" + python.name().minor();
     return Stream.of("pybuilddir.txt", "Modules/Setup.local")
             .map(home::resolve)
             .noneMatch(Files::exists)
         && Stream.of(
-                library + "/os.py",
-                library + "/os.pyc",
-                library + "/lib-dynload",
-                library.replace(".", "") + ".zip",
+                stdlibDirectoryName + "/os.py",
+                stdlibDirectoryName + "/os.pyc",
+                stdlibDirectoryName + "/lib-dynload",
+                stdlibDirectoryName.replace(".", "") + ".zip",
                 "os.py")
             .flatMap(landmark ->
-                upwards.stream()
+                homeAndAncestors.stream()
                     .filter(prefix ->
                         Stream.of("lib", "lib64")
                             .anyMatch(lib -> Files.exists(prefix.resolve(lib, landmark))))
@@ -96,34 +103,38 @@ public final class VenvBaseInterpreter {
   }
 
   /// Whether a path is one of the environment's names for Python, such as `bin/python3`.
-  static boolean isProgram(String path) {
-    return ArchiveMemberPaths.folder(path).equals(VirtualEnvironment.bin())
-        && PROGRAM.matcher(ArchiveMemberPaths.name(path)).matches();
+  static boolean isPythonExecutable(String path) {
+    return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
+        && EXECUTABLE_NAME_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
   }
 
   /// Whether a file is a link to this Python's program or shared library, or a copy of it.
-  boolean provides(String path) {
+  boolean providesFile(String path) {
     return interpreter
         .filter(python ->
-            !isProgram(path) || !environment.files().isLink(path) || linksPlainly(path, python))
-        .flatMap(python -> original(path, python))
-        .filter(original -> isSame(path, original))
+            !isPythonExecutable(path)
+                || !environment.files().isSymlink(path)
+                || linksDirectlyToInterpreter(path, python))
+        .flatMap(python -> findBaseInstallationFile(path, python))
+        .filter(original -> isLinkOrCopyOf(path, original))
         .isPresent();
   }
 
   /// Python follows the text of its link, and looks for its library there. So the link may take no
   /// detour.
-  private boolean linksPlainly(String path, PythonInterpreter python) {
-    Path link = environment.files().file(path);
+  private boolean linksDirectlyToInterpreter(String path, PythonInterpreter python) {
+    Path link = environment.files().toDiskPath(path);
     Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));
-    Path folder = target.getParent();
-    return folder == null
-        ? isProgram(VirtualEnvironment.bin() + target)
-        : target.isAbsolute() && isHome(folder, python) && isHome(folder.normalize(), python);
+    Path directory = target.getParent();
+    return directory == null
+        ? isPythonExecutable(VirtualEnvironment.scriptsDirectory() + target)
+        : target.isAbsolute()
+            && isHomeOfInterpreter(directory, python)
+            && isHomeOfInterpreter(directory.normalize(), python);
   }
 
-  private static Optional<Path> original(String path, PythonInterpreter python) {
-    if (isProgram(path)) {
+  private static Optional<Path> findBaseInstallationFile(String path, PythonInterpreter python) {
+    if (isPythonExecutable(path)) {
       return Optional.of(python.binary());
     }
     return Optional.of(path)
@@ -131,15 +142,16 @@ public final class VenvBaseInterpreter {
         .map(_ -> python.basePrefix().resolve(path.replace("Scripts/", "")));
   }
 
-  private boolean isSame(String path, Path original) {
+  private boolean isLinkOrCopyOf(String path, Path original) {
     DiskFileTree files = environment.files();
     return ExceptionTranslator.read(
-        files.file(path),
+        files.toDiskPath(path),
         () ->
-            files.isLink(path)
-                ? PathCanonicalizer.of(files.file(path)).equals(PathCanonicalizer.of(original))
-                : files.isRegular(path)
+            files.isSymlink(path)
+                ? PathCanonicalizer.of(files.toDiskPath(path))
+                    .equals(PathCanonicalizer.of(original))
+                : files.isRegularFile(path)
                     && Files.isRegularFile(original)
-                    && Files.mismatch(files.file(path), original) < 0);
+                    && Files.mismatch(files.toDiskPath(path), original) < 0);
   }
 }

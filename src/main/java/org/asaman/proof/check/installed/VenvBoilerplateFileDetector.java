@@ -11,7 +11,7 @@ import org.asaman.proof.tree.DiskFileTree;
 record VenvBoilerplateFileDetector(VirtualEnvironment environment) {
   /// What virtualenv puts there: `_virtualenv.pth`, and `_virtualenv.py` of its releases from 20.0
   /// on.
-  private static final Set<String> OF_VIRTUALENV =
+  private static final Set<String> VIRTUALENV_HOOK_HASHES =
       Set.of(
           "69ac3d8f27e679c81b94ab30b3b56e9cd138219b1ba94a1fa3606d5a76a1433d",
           "684b8c07932ba4a84ac2e5ae9afe49ef04e92bac3d8d4191d455cf09d093e5fc",
@@ -25,48 +25,53 @@ record VenvBoilerplateFileDetector(VirtualEnvironment environment) {
           "bec6155ff7bfc88f8e79e481f27fd7ee0a3b40eeca9bfeb41f4c4b997b2f8100");
 
   /// The last ones are the hooks of virtualenvwrapper.
-  private static final Pattern ACTIVATION =
+  private static final Pattern ACTIVATION_SCRIPT_PATTERN =
       Pattern.compile(
           "(de)?activate(\\.(bat|csh|fish|nu|ps1|xsh))?|Activate\\.ps1|activate_this\\.py|pydoc\\.bat|(pre|post)(de)?activate|get_env_details");
 
-  private static final Set<String> AT_TOP =
+  private static final Set<String> TOP_LEVEL_FILES =
       Set.of(
-          VirtualEnvironment.CONFIG,
-          VirtualEnvironment.MANIFEST,
+          VirtualEnvironment.CONFIG_FILE_NAME,
+          VirtualEnvironment.MANIFEST_FILE_NAME,
           ".gitignore",
           ".lock",
           "CACHEDIR.TAG");
 
   /// Whether a file is part of the environment's layout, and adds no unknown code.
-  boolean isLayout(String path) {
+  boolean isStandardVenvFile(String path) {
     DiskFileTree files = environment.files();
-    if (!files.isRegular(path)) {
+    if (!files.isRegularFile(path)) {
       return path.equals("lib64")
-          && PathCanonicalizer.of(files.file(path)).equals(environment.realRoot().resolve("lib"));
+          && PathCanonicalizer.of(files.toDiskPath(path))
+              .equals(environment.realRoot().resolve("lib"));
     }
-    String name = environment.siteOf(path).map(site -> path.substring(site.length())).orElse("");
+    String name =
+        environment
+            .findContainingSitePackages(path)
+            .map(sitePackagesPath -> path.substring(sitePackagesPath.length()))
+            .orElse("");
     // virtualenv also leaves an empty file for each package that it installs itself.
-    return AT_TOP.contains(path)
+    return TOP_LEVEL_FILES.contains(path)
         || (name.matches("_virtualenv\\.(py|pth)")
-            && OF_VIRTUALENV.contains(files.fingerprint(path).sha256()))
-        || (name.matches("[^/]+\\.virtualenv") && files.content(path, 0).isPresent());
+            && VIRTUALENV_HOOK_HASHES.contains(files.fingerprint(path).sha256()))
+        || (name.matches("[^/]+\\.virtualenv") && files.readBytes(path, 0).isPresent());
   }
 
   boolean isActivationScript(String path) {
-    return ArchiveMemberPaths.folder(path).equals(VirtualEnvironment.bin())
-        && environment.files().isRegular(path)
-        && ACTIVATION.matcher(ArchiveMemberPaths.name(path)).matches();
+    return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
+        && environment.files().isRegularFile(path)
+        && ACTIVATION_SCRIPT_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
   }
 
   /// Whether a file manager left it. Whatever reads all files with one suffix reads `._a.txt` too.
-  boolean isLitter(String path) {
-    String name = ArchiveMemberPaths.name(path);
-    return NeverLoadedFileDetector.hasLitterName(name)
+  boolean isFileManagerMetadata(String path) {
+    String name = ArchiveMemberPaths.fileName(path);
+    return NeverLoadedFileDetector.isOsMetadataFileName(name)
         && (!name.startsWith("._") || name.endsWith(".py"))
         && environment
             .files()
-            .content(path)
-            .filter(content -> NeverLoadedFileDetector.hasLitterContent(name, content))
+            .readBytes(path)
+            .filter(content -> NeverLoadedFileDetector.hasOsMetadataContent(name, content))
             .isPresent();
   }
 }

@@ -19,27 +19,28 @@ import org.asaman.proof.model.VerificationFinding;
 /// How an environment differs from the wheels that it should have. It may have other packages too,
 /// which stay unchecked.
 ///
-/// @param changed the findings of each installed wheel and own project that has any
-/// @param stray the files of no package
-/// @param data those of them that Python would not run, such as a cache that a package wrote
-/// @param bytecode the cached bytecode that has no source, or differs from it. uv leaves that of a
-///   top-level module behind
-/// @param obstacle why Python may import code from elsewhere
+/// @param findingsByRelease the findings of each installed wheel and own project that has any
+/// @param strayFiles the files of no package
+/// @param strayDataFiles those of them that Python would not run, such as a cache that a package
+///   wrote
+/// @param staleBytecode the cached bytecode that has no source, or differs from it. uv leaves that
+///   of a top-level module behind
+/// @param configProblem why Python may import code from elsewhere
 public record VenvDifferences(
-    Map<Release, List<VerificationFinding>> changed,
-    List<VerificationFinding> stray,
-    Set<VerificationFinding> data,
-    List<Path> bytecode,
-    Optional<String> obstacle,
-    boolean knownPython,
-    List<String> uncheckedAtStart) {
-  public static VenvDifferences of(
+    Map<Release, List<VerificationFinding>> findingsByRelease,
+    List<VerificationFinding> strayFiles,
+    Set<VerificationFinding> strayDataFiles,
+    List<Path> staleBytecode,
+    Optional<String> configProblem,
+    boolean hasKnownInterpreter,
+    List<String> uncheckedStartupFiles) {
+  public static VenvDifferences compute(
       VirtualEnvironment environment,
       Map<Release, WheelFileHashes> wheels,
-      Path folder,
+      Path wheelhouse,
       PythonInterpreter python)
       throws InterruptedException {
-    Map<Release, InstalledWheelComparer> installed = new TreeMap<>();
+    Map<Release, InstalledWheelComparer> wheelComparers = new TreeMap<>();
     ParallelTasks.map(
             Runtime.getRuntime().availableProcessors(),
             environment.releases().stream().filter(wheels::containsKey).toList(),
@@ -48,57 +49,60 @@ public record VenvDifferences(
                     release,
                     new InstalledWheelComparer(
                         environment, release, Objects.requireNonNull(wheels.get(release)))))
-        .forEach(one -> installed.put(one.getKey(), one.getValue()));
+        .forEach(entry -> wheelComparers.put(entry.getKey(), entry.getValue()));
     // Of several wheels with one path, such as tests/__init__.py, the last to be installed wins.
-    installed
+    wheelComparers
         .values()
         .forEach(wheel ->
             wheel
-                .changes()
+                .findingsByPath()
                 .keySet()
                 .removeIf(path ->
-                    installed.values().stream()
-                        .anyMatch(other ->
-                            other.paths().contains(path) && !other.changes().containsKey(path))));
-    VenvBaseInterpreter base = new VenvBaseInterpreter(environment, List.of(python));
-    VenvFileVerifier comparison =
+                    wheelComparers.values().stream()
+                        .anyMatch(otherWheel ->
+                            otherWheel.installPaths().contains(path)
+                                && !otherWheel.findingsByPath().containsKey(path))));
+    VenvBaseInterpreter baseInterpreter = new VenvBaseInterpreter(environment, List.of(python));
+    VenvFileVerifier verifier =
         new VenvFileVerifier(
             environment,
-            new VenvFileVerifier.Expected(installed, Optional.of(folder), true),
-            base,
+            new VenvFileVerifier.ExpectedPackages(wheelComparers, Optional.of(wheelhouse), true),
+            baseInterpreter,
             python);
-    List<VerificationFinding> stray = new ArrayList<>(comparison.findings(Optional.empty()));
-    Map<Release, List<VerificationFinding>> changed = new TreeMap<>();
+    List<VerificationFinding> strayFiles = new ArrayList<>(verifier.findings(Optional.empty()));
+    Map<Release, List<VerificationFinding>> findingsByRelease = new TreeMap<>();
     for (Release release : environment.releases()) {
-      List<VerificationFinding> findings =
-          new ArrayList<>(comparison.findings(Optional.of(release)));
-      if (!stray.isEmpty() && installed.containsKey(release)) {
+      List<VerificationFinding> findings = new ArrayList<>(verifier.findings(Optional.of(release)));
+      if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
         // Another wheel of this release may have more files.
-        Set<String> recorded = Set.copyOf(environment.recorded(release));
-        stray.stream().filter(one -> recorded.contains(one.member())).forEach(findings::add);
+        Set<String> recordedFiles = Set.copyOf(environment.listRecordedFiles(release));
+        strayFiles.stream()
+            .filter(finding -> recordedFiles.contains(finding.path()))
+            .forEach(findings::add);
       }
       if (!findings.isEmpty()) {
-        changed.put(release, findings);
+        findingsByRelease.put(release, findings);
       }
     }
-    List<Path> bytecode =
-        Stream.concat(stray.stream(), changed.values().stream().flatMap(List::stream))
+    List<Path> staleBytecode =
+        Stream.concat(
+                strayFiles.stream(), findingsByRelease.values().stream().flatMap(List::stream))
             .filter(VenvDifferences::isBytecode)
-            .map(one -> environment.sitePackages().resolve(one.member()))
+            .map(finding -> environment.sitePackages().resolve(finding.path()))
             .toList();
-    stray.removeIf(VenvDifferences::isBytecode);
+    strayFiles.removeIf(VenvDifferences::isBytecode);
     return new VenvDifferences(
-        changed,
-        stray,
-        stray.stream().filter(comparison::isData).collect(Collectors.toSet()),
-        bytecode,
-        base.obstacle(),
-        base.interpreter().isPresent(),
-        comparison.uncomparedAtStart());
+        findingsByRelease,
+        strayFiles,
+        strayFiles.stream().filter(verifier::isStrayDataFile).collect(Collectors.toSet()),
+        staleBytecode,
+        baseInterpreter.findConfigProblem(),
+        baseInterpreter.interpreter().isPresent(),
+        verifier.listUncheckedStartupFiles());
   }
 
   private static boolean isBytecode(VerificationFinding finding) {
-    return finding.rule() != FindingType.INSTALLED_REMOVED
-        && finding.member().matches("(.*/)?__pycache__/[^/]+\\.pyc");
+    return finding.type() != FindingType.INSTALLED_REMOVED
+        && finding.path().matches("(.*/)?__pycache__/[^/]+\\.pyc");
   }
 }

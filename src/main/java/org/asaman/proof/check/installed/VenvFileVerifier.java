@@ -25,247 +25,258 @@ import org.asaman.proof.tree.DiskFileTree;
 public final class VenvFileVerifier {
   private final VirtualEnvironment environment;
   private final DiskFileTree files;
-  private final VenvBaseInterpreter base;
-  private final PycToSourceComparer bytecode;
-  private final VenvBoilerplateFileDetector tools;
+  private final VenvBaseInterpreter baseInterpreter;
+  private final PycToSourceComparer bytecodeComparer;
+  private final VenvBoilerplateFileDetector boilerplateDetector;
   private final VenvImportPath importPath;
 
-  private record Change(Optional<Release> owner, String path, VerificationFinding finding) {}
+  private record FileFinding(Optional<Release> owner, String path, VerificationFinding finding) {}
 
-  private final List<Change> changes = new ArrayList<>();
-  private final Map<String, Release> owners = new HashMap<>();
-  private final Set<String> uncompared = new HashSet<>();
-  private final Set<VerificationCoverage.LeftOut> unchecked = new LinkedHashSet<>();
+  private final List<FileFinding> fileFindings = new ArrayList<>();
+  private final Map<String, Release> ownersByPath = new HashMap<>();
+  private final Set<String> uncomparedPaths = new HashSet<>();
+  private final Set<VerificationCoverage.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
   /// The commands that are as one package has them. Of several packages with one command, the last
   /// to be installed wins.
-  private final Set<String> intactCommands = new HashSet<>();
+  private final Set<String> intactScripts = new HashSet<>();
 
   /// What an environment is compared with.
   ///
   /// @param wheels the wheel of each release that has one
-  /// @param wheelFolder where they are, if they are the user's own
-  /// @param amongOthers whether the caller names all other packages as unchecked. Their files are
-  ///   then no findings
-  public record Expected(
+  /// @param wheelhouse where they are, if they are the user's own
+  /// @param allowsOtherPackages whether the caller names all other packages as unchecked. Their
+  ///   files are then no findings
+  public record ExpectedPackages(
       Map<Release, InstalledWheelComparer> wheels,
-      Optional<Path> wheelFolder,
-      boolean amongOthers) {}
+      Optional<Path> wheelhouse,
+      boolean allowsOtherPackages) {}
 
   /// Compares all files.
   ///
   /// @param python compiles modules, to compare their bytecode
   public VenvFileVerifier(
       VirtualEnvironment environment,
-      Expected expected,
-      VenvBaseInterpreter base,
+      ExpectedPackages expected,
+      VenvBaseInterpreter baseInterpreter,
       PythonInterpreter python) {
     this.environment = environment;
     this.files = environment.files();
-    this.base = base;
-    this.bytecode = new PycToSourceComparer(environment);
-    this.tools = new VenvBoilerplateFileDetector(environment);
+    this.baseInterpreter = baseInterpreter;
+    this.bytecodeComparer = new PycToSourceComparer(environment);
+    this.boilerplateDetector = new VenvBoilerplateFileDetector(environment);
     expected.wheels().forEach(this::addWheel);
-    this.importPath = new VenvImportPath(environment, owners.keySet());
+    this.importPath = new VenvImportPath(environment, ownersByPath.keySet());
     importPath
-        .outside()
-        .forEach(entry -> leaveOut(VerificationCoverage.Reason.OUTSIDE_PATH, entry.toString()));
-    for (InstalledDistInfo installed : environment.packages()) {
-      installed.installerNotes().forEach(path -> owners.put(path, installed.release()));
+        .listExternalEntries()
+        .forEach(
+            entry -> markUnchecked(VerificationCoverage.SkipReason.OUTSIDE_PATH, entry.toString()));
+    for (InstalledDistInfo distInfo : environment.packages()) {
+      distInfo.listInstallerMetadata().forEach(path -> ownersByPath.put(path, distInfo.release()));
     }
-    for (InstalledFirstPartyProject project : environment.ownProjects()) {
-      addOwn(
-          project.installed(),
-          new FirstPartyInstalledFileCheck(environment, project, expected.wheelFolder()));
+    for (InstalledFirstPartyProject project : environment.firstPartyProjects()) {
+      checkFirstPartyProject(
+          project.distInfo(),
+          new FirstPartyInstalledFileCheck(environment, project, expected.wheelhouse()));
     }
     environment.packages().stream()
-        .filter(installed -> !expected.wheels().containsKey(installed.release()))
+        .filter(distInfo -> !expected.wheels().containsKey(distInfo.release()))
         .forEach(
-            expected.amongOthers()
-                ? installed ->
-                    claims(installed).stream()
-                        .filter(path -> !redirectsPython(path))
-                        .forEach(uncompared::add)
-                : this::addUncompared);
-    changes.removeIf(change -> intactCommands.contains(change.path()));
-    files.paths().forEach(this::checkPlace);
-    checkBytecode(python, expected.amongOthers() ? uncompared : Set.of());
+            expected.allowsOtherPackages()
+                ? distInfo ->
+                    listClaimedFiles(distInfo).stream()
+                        .filter(path -> !overridesPythonPathConfig(path))
+                        .forEach(uncomparedPaths::add)
+                : this::addPackageWithoutWheel);
+    fileFindings.removeIf(fileFinding -> intactScripts.contains(fileFinding.path()));
+    files.paths().forEach(this::checkForStrayFile);
+    checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
   /// The findings of a package, or those of the files that belong to none.
   public List<VerificationFinding> findings(Optional<Release> owner) {
-    return changes.stream()
-        .filter(change -> change.owner().equals(owner))
-        .map(Change::finding)
+    return fileFindings.stream()
+        .filter(fileFinding -> fileFinding.owner().equals(owner))
+        .map(FileFinding::finding)
         .distinct()
         .toList();
   }
 
-  public List<VerificationCoverage.LeftOut> unchecked() {
-    return List.copyOf(unchecked);
+  public List<VerificationCoverage.SkippedItem> uncheckedFiles() {
+    return List.copyOf(uncheckedFiles);
   }
 
   private void addWheel(Release release, InstalledWheelComparer wheel) {
     wheel
-        .paths()
-        .forEach(path -> add(release, path, Optional.ofNullable(wheel.changes().get(path))));
-    addLaunchers(release, wheel.launchers());
+        .installPaths()
+        .forEach(path ->
+            recordOwnedFile(release, path, Optional.ofNullable(wheel.findingsByPath().get(path))));
+    checkEntryPointScripts(release, wheel.entryPointScripts());
   }
 
-  private void addLaunchers(Release release, List<EntryPointScript> launchers) {
-    for (EntryPointScript launcher : launchers) {
-      add(release, launcher.path(), launcher.check(environment));
-      for (String path : launcher.windowsPrograms().filter(files::isRegular).toList()) {
-        owners.put(path, release);
-        leaveOut(VerificationCoverage.Reason.WINDOWS_LAUNCHER, path);
+  private void checkEntryPointScripts(Release release, List<EntryPointScript> scripts) {
+    for (EntryPointScript script : scripts) {
+      recordOwnedFile(release, script.path(), script.check(environment));
+      for (String path : script.windowsLauncherPaths().filter(files::isRegularFile).toList()) {
+        ownersByPath.put(path, release);
+        markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
       }
     }
   }
 
-  private void addOwn(InstalledDistInfo installed, FirstPartyInstalledFileCheck own) {
-    addLaunchers(installed.release(), own.launchers());
-    for (String path : claims(installed)) {
-      add(installed.release(), path, own.check(path));
-      if (own.isCompiled(path)) {
-        leaveOut(VerificationCoverage.Reason.OWN_MACHINE_CODE, path);
+  private void checkFirstPartyProject(
+      InstalledDistInfo distInfo, FirstPartyInstalledFileCheck projectCheck) {
+    checkEntryPointScripts(distInfo.release(), projectCheck.entryPointScripts());
+    for (String path : listClaimedFiles(distInfo)) {
+      recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
+      if (projectCheck.isDeclaredMachineCode(path)) {
+        markUnchecked(VerificationCoverage.SkipReason.OWN_MACHINE_CODE, path);
       }
     }
   }
 
   /// A package without a wheel fails, unless the user accepts it. Its files are then not reported
   /// one by one. Only one from outside an index may run code at Python's start.
-  private void addUncompared(InstalledDistInfo installed) {
-    for (String path : claims(installed)) {
-      boolean isItsOwn =
-          path.startsWith(installed.site())
-              ? installed.hasDirectUrl()
-                  || !FileExecutionRisk.runsAtStart(path.substring(installed.site().length()))
-              : ArchiveMemberPaths.folder(path).equals(VirtualEnvironment.bin())
-                  && !redirectsPython(path);
-      if (isItsOwn) {
-        uncompared.add(path);
+  private void addPackageWithoutWheel(InstalledDistInfo distInfo) {
+    for (String path : listClaimedFiles(distInfo)) {
+      boolean belongsToPackage =
+          path.startsWith(distInfo.sitePackagesPath())
+              ? distInfo.hasDirectUrl()
+                  || !FileExecutionRisk.runsAtPythonStartup(
+                      path.substring(distInfo.sitePackagesPath().length()))
+              : ArchiveMemberPaths.parentDirectory(path)
+                      .equals(VirtualEnvironment.scriptsDirectory())
+                  && !overridesPythonPathConfig(path);
+      if (belongsToPackage) {
+        uncomparedPaths.add(path);
       }
     }
   }
 
-  private static boolean redirectsPython(String path) {
-    return ArchiveMemberPaths.folder(path).equals(VirtualEnvironment.bin())
+  private static boolean overridesPythonPathConfig(String path) {
+    return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
         && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
   }
 
   /// Whether a file of no package lies in `site-packages`, and Python would neither import nor
   /// start it. Caches are often pickles.
-  boolean isData(VerificationFinding stray) {
-    String member = stray.member();
-    return stray.rule() == FindingType.INSTALLED_STRAY
+  boolean isStrayDataFile(VerificationFinding finding) {
+    String member = finding.path();
+    return finding.type() == FindingType.INSTALLED_STRAY
         && !member.startsWith("../")
         && FileExecutionRisk.of(member.replaceFirst("\\.(pkl|pickle)$", ".data"))
             == FileExecutionRisk.DATA
-        && !importPath.isOnPath(environment.sitePackages().resolve(member));
+        && !importPath.isAddedByPthFile(environment.sitePackages().resolve(member));
   }
 
   /// The files that Python runs at its start, of packages that were not compared.
-  List<String> uncomparedAtStart() {
-    return uncompared.stream()
-        .map(environment::member)
-        .filter(FileExecutionRisk::runsAtStart)
+  List<String> listUncheckedStartupFiles() {
+    return uncomparedPaths.stream()
+        .map(environment::relativizeToSitePackages)
+        .filter(FileExecutionRisk::runsAtPythonStartup)
         .sorted()
         .toList();
   }
 
   /// The files that a package's `RECORD` lists, without those that it has no say in.
-  private List<String> claims(InstalledDistInfo installed) {
-    return installed.recorded().stream()
+  private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
+    return distInfo.listRecordedFiles().stream()
         .filter(path ->
-            !owners.containsKey(path)
+            !ownersByPath.containsKey(path)
                 && importPath.includes(path)
-                && bytecode.source(path).isEmpty())
-        .filter(path -> !importPath.hidesModule(path) && !VenvBaseInterpreter.isProgram(path))
+                && bytecodeComparer.findSourceFile(path).isEmpty())
         .filter(path ->
-            path.startsWith(installed.info())
-                || !VerificationFinding.isInfo(environment.member(path)))
+            !importPath.shadowsWheelModule(path) && !VenvBaseInterpreter.isPythonExecutable(path))
+        .filter(path ->
+            path.startsWith(distInfo.distInfoPath())
+                || !VerificationFinding.isDistInfoPath(environment.relativizeToSitePackages(path)))
         .toList();
   }
 
-  private void add(Release owner, String path, Optional<VerificationFinding> finding) {
-    owners.put(path, owner);
+  private void recordOwnedFile(Release owner, String path, Optional<VerificationFinding> finding) {
+    ownersByPath.put(path, owner);
     if (finding.isPresent()) {
-      changes.add(new Change(Optional.of(owner), path, finding.get()));
-    } else if (path.startsWith(VirtualEnvironment.bin()) && files.has(path)) {
-      intactCommands.add(path);
+      fileFindings.add(new FileFinding(Optional.of(owner), path, finding.get()));
+    } else if (path.startsWith(VirtualEnvironment.scriptsDirectory()) && files.hasFile(path)) {
+      intactScripts.add(path);
     }
   }
 
-  private void checkPlace(String path) {
-    if (VenvBaseInterpreter.isProgram(path)) {
-      checkPython(path);
-    } else if (!owners.containsKey(path)
-        && !uncompared.contains(path)
-        && bytecode.source(path).isEmpty()
-        && !tools.isLayout(path)
-        && !base.provides(path)) {
-      whyUnchecked(path)
+  private void checkForStrayFile(String path) {
+    if (VenvBaseInterpreter.isPythonExecutable(path)) {
+      checkPythonExecutable(path);
+    } else if (!ownersByPath.containsKey(path)
+        && !uncomparedPaths.contains(path)
+        && bytecodeComparer.findSourceFile(path).isEmpty()
+        && !boilerplateDetector.isStandardVenvFile(path)
+        && !baseInterpreter.providesFile(path)) {
+      findSkipReason(path)
           .ifPresentOrElse(
-              reason -> leaveOut(reason, path),
+              reason -> markUnchecked(reason, path),
               () ->
-                  addStray(
-                      files.isLink(path) ? FindingType.INSTALLED_LINK : FindingType.INSTALLED_STRAY,
+                  reportStrayFile(
+                      files.isSymlink(path)
+                          ? FindingType.INSTALLED_LINK
+                          : FindingType.INSTALLED_STRAY,
                       path));
     }
   }
 
   /// Without a known Python there is nothing to compare with, and `pyvenv.cfg` fails instead.
-  private void checkPython(String path) {
+  private void checkPythonExecutable(String path) {
     if (OperatingSystem.isWindows()) {
-      leaveOut(VerificationCoverage.Reason.WINDOWS_LAUNCHER, path);
-    } else if (base.interpreter().isPresent() && !base.provides(path)) {
-      addStray(FindingType.INSTALLED_PYTHON, path);
+      markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
+    } else if (baseInterpreter.interpreter().isPresent() && !baseInterpreter.providesFile(path)) {
+      reportStrayFile(FindingType.INSTALLED_PYTHON, path);
     }
   }
 
-  private Optional<VerificationCoverage.Reason> whyUnchecked(String path) {
-    if (tools.isActivationScript(path)) {
-      return Optional.of(VerificationCoverage.Reason.ACTIVATION_SCRIPT);
+  private Optional<VerificationCoverage.SkipReason> findSkipReason(String path) {
+    if (boilerplateDetector.isActivationScript(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.ACTIVATION_SCRIPT);
     }
-    if (bytecode.isOfPytest(path)) {
-      return Optional.of(VerificationCoverage.Reason.PYTEST_BYTECODE);
+    if (bytecodeComparer.isPytestBytecode(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.PYTEST_BYTECODE);
     }
-    if (tools.isLitter(path)) {
-      return Optional.of(VerificationCoverage.Reason.FILE_MANAGER);
+    if (boilerplateDetector.isFileManagerMetadata(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.FILE_MANAGER);
     }
-    return Optional.of(VerificationCoverage.Reason.NOT_IMPORTED)
+    return Optional.of(VerificationCoverage.SkipReason.NOT_IMPORTED)
         .filter(_ -> !importPath.includes(path));
   }
 
-  private void checkBytecode(PythonInterpreter python, Set<String> skipped) {
-    List<String> compiled =
+  private void checkBytecode(PythonInterpreter python, Set<String> skippedSources) {
+    List<String> pycPaths =
         files.paths().stream()
             .filter(path ->
-                bytecode
-                    .source(path)
+                bytecodeComparer
+                    .findSourceFile(path)
                     .filter(source ->
-                        owners.containsKey(source)
-                            || (importPath.includes(source) && !skipped.contains(source)))
+                        ownersByPath.containsKey(source)
+                            || (importPath.includes(source) && !skippedSources.contains(source)))
                     .isPresent())
             .toList();
-    for (String path : bytecode.differing(compiled, python)) {
-      Optional<String> source = bytecode.source(path);
-      changes.add(
-          new Change(
-              source.map(owners::get),
+    for (String path : bytecodeComparer.findMismatches(pycPaths, python)) {
+      Optional<String> source = bytecodeComparer.findSourceFile(path);
+      fileFindings.add(
+          new FileFinding(
+              source.map(ownersByPath::get),
               path,
               environment
-                  .finding(FindingType.INSTALLED_BYTECODE, path)
-                  .naming(
-                      source.map(environment::member).map(FindingHeadlineDetail.SourceFile::new))));
+                  .createFinding(FindingType.INSTALLED_BYTECODE, path)
+                  .withHeadlineDetail(
+                      source
+                          .map(environment::relativizeToSitePackages)
+                          .map(FindingHeadlineDetail.SourceFile::new))));
     }
   }
 
-  private void addStray(FindingType rule, String path) {
-    changes.add(new Change(Optional.empty(), path, environment.finding(rule, path)));
+  private void reportStrayFile(FindingType rule, String path) {
+    fileFindings.add(
+        new FileFinding(Optional.empty(), path, environment.createFinding(rule, path)));
   }
 
-  private void leaveOut(VerificationCoverage.Reason reason, String path) {
-    unchecked.add(new VerificationCoverage.LeftOut(reason, path));
+  private void markUnchecked(VerificationCoverage.SkipReason reason, String path) {
+    uncheckedFiles.add(new VerificationCoverage.SkippedItem(reason, path));
   }
 }

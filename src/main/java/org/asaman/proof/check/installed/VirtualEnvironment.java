@@ -31,70 +31,74 @@ import org.asaman.proof.tree.DiskFileTree;
 
 /// The layout and the files of a virtual environment. Paths start at its folder.
 public final class VirtualEnvironment {
-  public static final String CONFIG = "pyvenv.cfg";
+  public static final String CONFIG_FILE_NAME = "pyvenv.cfg";
 
   /// Where `asaman sync` lists what it installed.
-  public static final String MANIFEST = "asaman-installed.json";
+  public static final String MANIFEST_FILE_NAME = "asaman-installed.json";
 
   private final Path root;
   private final Path realRoot;
-  private final String python;
-  private final List<String> sites;
+  private final String pythonVersion;
+  private final List<String> sitePackagesPaths;
   private final DiskFileTree files;
   private final NavigableMap<Release, InstalledDistInfo> packages = new TreeMap<>();
-  private final Supplier<List<InstalledFirstPartyProject>> ownProjects =
-      new Lazy<>(() -> InstalledFirstPartyProject.in(this));
+  private final Supplier<List<InstalledFirstPartyProject>> firstPartyProjects =
+      new Lazy<>(() -> InstalledFirstPartyProject.findAll(this));
 
-  private VirtualEnvironment(Path root, String python, List<String> sites) {
+  private VirtualEnvironment(Path root, String pythonVersion, List<String> sitePackagesPaths) {
     this.root = root;
     this.realRoot = PathCanonicalizer.of(root);
-    this.python = python;
-    this.sites = sites;
-    this.files = DiskFileTree.untrusted(realRoot);
-    for (String site : sites) {
-      files.below(site).stream()
-          .map(path -> ArchiveMemberPaths.top(path.substring(site.length())))
+    this.pythonVersion = pythonVersion;
+    this.sitePackagesPaths = sitePackagesPaths;
+    this.files = DiskFileTree.scanUntrusted(realRoot);
+    for (String sitePackagesPath : sitePackagesPaths) {
+      files.pathsUnder(sitePackagesPath).stream()
+          .map(path ->
+              ArchiveMemberPaths.topLevelDirectory(path.substring(sitePackagesPath.length())))
           .distinct()
-          .flatMap(folder -> InstalledDistInfo.at(files, site, folder).stream())
-          .forEach(found -> packages.putIfAbsent(found.release(), found));
+          .flatMap(directory ->
+              InstalledDistInfo.fromDirectory(files, sitePackagesPath, directory).stream())
+          .forEach(distInfo -> packages.putIfAbsent(distInfo.release(), distInfo));
     }
   }
 
-  public static boolean isEnvironment(Path folder) {
-    return Files.isRegularFile(folder.resolve(CONFIG));
+  public static boolean isEnvironment(Path directory) {
+    return Files.isRegularFile(directory.resolve(CONFIG_FILE_NAME));
   }
 
   public static VirtualEnvironment of(Path root) {
     if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
-      RequestedPythonVersion python =
+      RequestedPythonVersion pythonVersion =
           RequestedPythonVersion.fromVirtualEnvironment(root)
               .orElseThrow(() ->
                   AsamanException.badFile(
-                      root.resolve(CONFIG),
+                      root.resolve(CONFIG_FILE_NAME),
                       "names no version of Python",
                       Hint.of("make the environment again")));
       return new VirtualEnvironment(
-          root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
+          root, pythonVersion.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
-    List<String> versions = new ArrayList<>();
+    List<String> pythonDirectoryNames = new ArrayList<>();
     ExceptionTranslator.read(root, () -> DirectoryLister.glob(root.resolve("lib"), "python*"))
-        .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
-    if (versions.size() > 1) {
+        .forEach(directory -> pythonDirectoryNames.add(String.valueOf(directory.getFileName())));
+    if (pythonDirectoryNames.size() > 1) {
       throw AsamanException.badFile(
           root,
           "has several folders lib/python*",
           Hint.of("remove those that its Python does not use"));
     }
-    String version =
-        versions.stream()
+    String pythonDirectoryName =
+        pythonDirectoryNames.stream()
             .filter(name -> Files.isDirectory(root.resolve("lib", name, "site-packages")))
             .findFirst()
             .orElseThrow(
                 () -> AsamanException.badFile(root, "is a virtual environment without packages"));
     return new VirtualEnvironment(
         root,
-        version.replace("python", ""),
-        Stream.of("lib/", "lib64/").map(lib -> lib + version + "/site-packages/").toList());
+        pythonDirectoryName.replace("python", ""),
+        Stream.of("lib/", "lib64/")
+            .map(lib -> lib + pythonDirectoryName + "/site-packages/")
+            .toList());
   }
 
   /// Its folder, as the user named it.
@@ -107,21 +111,21 @@ public final class VirtualEnvironment {
   }
 
   /// The minor version of its Python.
-  public String python() {
-    return python;
+  public String pythonVersion() {
+    return pythonVersion;
   }
 
   public Path sitePackages() {
-    return realRoot.resolve(sites.getFirst());
+    return realRoot.resolve(sitePackagesPaths.getFirst());
   }
 
   /// The `site-packages` that holds a path. Some systems have a second one for machine code.
-  Optional<String> siteOf(String path) {
-    return sites.stream().filter(path::startsWith).findFirst();
+  Optional<String> findContainingSitePackages(String path) {
+    return sitePackagesPaths.stream().filter(path::startsWith).findFirst();
   }
 
   /// The folder of commands.
-  static String bin() {
+  static String scriptsDirectory() {
     return OperatingSystem.current().scriptsFolder() + "/";
   }
 
@@ -138,75 +142,79 @@ public final class VirtualEnvironment {
   }
 
   /// The release must be installed.
-  InstalledDistInfo installed(Release release) {
+  InstalledDistInfo distInfo(Release release) {
     return Objects.requireNonNull(packages.get(release));
   }
 
   /// The files that the installer wrote for a release, if all are still as its `RECORD` says.
   /// Anybody can rewrite that list, so it proves nothing.
-  public Optional<Set<String>> asInstalled(Release release) {
-    return installed(release)
-        .unchanged()
-        .map(paths -> paths.stream().map(this::member).collect(Collectors.toSet()));
+  public Optional<Set<String>> listFilesIfUnmodified(Release release) {
+    return distInfo(release)
+        .listFilesIfUnmodified()
+        .map(paths ->
+            paths.stream().map(this::relativizeToSitePackages).collect(Collectors.toSet()));
   }
 
   /// The files that a release's `RECORD` lists and that are there, named from `site-packages`.
-  public List<String> recorded(Release release) {
-    return installed(release).recorded().stream().map(this::member).toList();
+  public List<String> listRecordedFiles(Release release) {
+    return distInfo(release).listRecordedFiles().stream()
+        .map(this::relativizeToSitePackages)
+        .toList();
   }
 
-  String site() {
-    return sites.getFirst();
+  String sitePackagesPath() {
+    return sitePackagesPaths.getFirst();
   }
 
   /// The `.dist-info` folder of an installed release.
-  public Path info(Release release) {
-    return realRoot.resolve(installed(release).info());
+  public Path distInfoDirectory(Release release) {
+    return realRoot.resolve(distInfo(release).distInfoPath());
   }
 
   /// The folder that its installer noted as the origin of a release.
-  public Optional<LocalProjectFolder> origin(Release release) {
-    return installed(release)
-        .origin()
-        .flatMap(note ->
-            note.resolveFolder(Path.of(""))
-                .map(folder ->
-                    new LocalProjectFolder(PathCanonicalizer.of(folder), note.editable())));
+  public Optional<LocalProjectFolder> findSourceDirectory(Release release) {
+    return distInfo(release)
+        .readSourceDirectory()
+        .flatMap(directUrl ->
+            directUrl
+                .resolveFolder(Path.of(""))
+                .map(directory ->
+                    new LocalProjectFolder(PathCanonicalizer.of(directory), directUrl.editable())));
   }
 
-  List<InstalledFirstPartyProject> ownProjects() {
-    return ownProjects.get();
+  List<InstalledFirstPartyProject> firstPartyProjects() {
+    return firstPartyProjects.get();
   }
 
   /// The releases that were installed from the user's own project folders.
-  public List<Release> ownReleases() {
-    return ownProjects().stream().map(InstalledFirstPartyProject::release).toList();
+  public List<Release> firstPartyReleases() {
+    return firstPartyProjects().stream().map(InstalledFirstPartyProject::release).toList();
   }
 
   /// The releases whose installer noted no folder, checkout or file as their origin.
-  public List<Release> fromIndex() {
+  public List<Release> releasesFromIndex() {
     return packages.values().stream()
-        .filter(one -> !one.hasDirectUrl())
+        .filter(distInfo -> !distInfo.hasDirectUrl())
         .map(InstalledDistInfo::release)
         .toList();
   }
 
   /// Findings name a file as `RECORD` does: from `site-packages`.
-  String member(String path) {
-    String site = sites.getFirst();
-    return path.startsWith(site)
-        ? path.substring(site.length())
-        : site.replaceAll("[^/]+", "..") + path;
+  String relativizeToSitePackages(String path) {
+    String sitePackagesPath = sitePackagesPaths.getFirst();
+    return path.startsWith(sitePackagesPath)
+        ? path.substring(sitePackagesPath.length())
+        : sitePackagesPath.replaceAll("[^/]+", "..") + path;
   }
 
-  VerificationFinding finding(FindingType rule, String path) {
-    return VerificationFinding.of(rule, member(path));
+  VerificationFinding createFinding(FindingType rule, String path) {
+    return VerificationFinding.of(rule, relativizeToSitePackages(path));
   }
 
   /// A finding that shows the line at fault.
-  VerificationFinding finding(FindingType rule, String path, Optional<String> line) {
-    return finding(rule, path)
-        .naming(
+  VerificationFinding createFinding(FindingType rule, String path, Optional<String> line) {
+    return createFinding(rule, path)
+        .withHeadlineDetail(
             line.map(text ->
                 new FindingHeadlineDetail.AddedLine(
                     DisplayTextSanitizer.truncate(text.strip(), 1000))));

@@ -10,15 +10,18 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// A wheel as one pass over its archive shows it. Its `RECORD` is only a claim, and is not used.
 ///
-/// @param sha256 the hash of each file, by its path in the wheel
-/// @param entryPoints the text of `entry_points.txt`, if it has one
-public record WheelFileHashes(Path file, SortedMap<String, String> sha256, String entryPoints) {
+/// @param sha256ByPath the hash of each file, by its path in the wheel
+/// @param entryPointsText the text of `entry_points.txt`, if it has one
+public record WheelFileHashes(
+    Path file, SortedMap<String, String> sha256ByPath, String entryPointsText) {
   public static WheelFileHashes read(Release release, Path file) {
     try (WheelFileTree wheel = open(file)) {
-      SortedMap<String, String> sha256 = new TreeMap<>();
-      wheel.paths().forEach(member -> sha256.put(member, wheel.fingerprint(member).sha256()));
+      SortedMap<String, String> sha256ByPath = new TreeMap<>();
+      wheel.paths().forEach(member -> sha256ByPath.put(member, wheel.fingerprint(member).sha256()));
       return new WheelFileHashes(
-          file, sha256, wheel.text(wheel.infoFolder(release) + "entry_points.txt"));
+          file,
+          sha256ByPath,
+          wheel.readText(wheel.findDistInfoDirectory(release) + "entry_points.txt"));
     }
   }
 
@@ -26,7 +29,8 @@ public record WheelFileHashes(Path file, SortedMap<String, String> sha256, Strin
     return new WheelFileTree(String.valueOf(file.getFileName()), file);
   }
 
-  List<EntryPointScript> launchers(VirtualEnvironment environment) {
-    return EntryPointScript.of(EntryPoints.parseLeniently(entryPoints), environment.python());
+  List<EntryPointScript> entryPointScripts(VirtualEnvironment environment) {
+    return EntryPointScript.fromEntryPoints(
+        EntryPoints.parseLeniently(entryPointsText), environment.pythonVersion());
   }
 }

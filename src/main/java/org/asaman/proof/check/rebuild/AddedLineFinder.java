@@ -16,47 +16,53 @@ import org.asaman.proof.tree.WheelFileTree;
 record AddedLineFinder(PublishedAndRebuiltWheels wheels, String path) {
 
   /// Whether the rebuilt file has all lines of the published one, in the same order.
-  boolean none() {
-    return lines(wheels.published).isPresent()
-        && lines(wheels.rebuilt).isPresent()
-        && first().isEmpty();
+  boolean hasNoAddedLines() {
+    return readLines(wheels.published).isPresent()
+        && readLines(wheels.rebuilt).isPresent()
+        && findFirstAddedLine().isEmpty();
   }
 
   /// The first such line, ready to print.
-  Optional<String> first() {
-    Optional<List<String>> known =
-        wheels.rebuilt.has(path) ? lines(wheels.rebuilt) : Optional.of(List.of());
-    return lines(wheels.published)
-        .flatMap(left -> known.flatMap(right -> more(left, right)))
+  Optional<String> findFirstAddedLine() {
+    Optional<List<String>> rebuiltContent =
+        wheels.rebuilt.hasFile(path) ? readLines(wheels.rebuilt) : Optional.of(List.of());
+    return readLines(wheels.published)
+        .flatMap(publishedLines ->
+            rebuiltContent.flatMap(
+                rebuiltLines -> findAddedOrMovedLine(publishedLines, rebuiltLines)))
         .map(line -> new String(line.getBytes(StandardCharsets.ISO_8859_1), UTF_8))
-        .map(FindingCollector::shown);
+        .map(FindingCollector::sanitizeDetail);
   }
 
-  private Optional<List<String>> lines(WheelFileTree wheel) {
+  private Optional<List<String>> readLines(WheelFileTree wheel) {
     return wheel
-        .content(path)
-        .map(FileContentClassifier::text)
+        .readBytes(path)
+        .map(FileContentClassifier::decodeLatin1)
         .filter(text -> text.indexOf(0) < 0)
         .map(text -> text.lines().toList());
   }
 
-  private static Optional<String> more(List<String> left, List<String> right) {
-    Set<String> known = new HashSet<>(right);
-    Optional<String> other =
-        left.stream().filter(line -> !line.isBlank() && !known.contains(line)).findFirst();
-    return other.isPresent() ? other : outOfOrder(left, right);
+  private static Optional<String> findAddedOrMovedLine(
+      List<String> publishedLines, List<String> rebuiltLines) {
+    Set<String> rebuiltLineSet = new HashSet<>(rebuiltLines);
+    Optional<String> addedLine =
+        publishedLines.stream()
+            .filter(line -> !line.isBlank() && !rebuiltLineSet.contains(line))
+            .findFirst();
+    return addedLine.isPresent() ? addedLine : findOutOfOrderLine(publishedLines, rebuiltLines);
   }
 
-  private static Optional<String> outOfOrder(List<String> left, List<String> right) {
-    int at = 0;
-    for (String line : left) {
+  private static Optional<String> findOutOfOrderLine(
+      List<String> publishedLines, List<String> rebuiltLines) {
+    int rebuiltIndex = 0;
+    for (String line : publishedLines) {
       if (line.isBlank()) {
         continue;
       }
-      while (at < right.size() && !right.get(at).equals(line)) {
-        at++;
+      while (rebuiltIndex < rebuiltLines.size() && !rebuiltLines.get(rebuiltIndex).equals(line)) {
+        rebuiltIndex++;
       }
-      if (at++ == right.size()) {
+      if (rebuiltIndex++ == rebuiltLines.size()) {
         return Optional.of(line);
       }
     }

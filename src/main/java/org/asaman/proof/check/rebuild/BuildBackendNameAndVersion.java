@@ -9,16 +9,16 @@ import org.asaman.formats.requirements.Version;
 
 /// The backend that wrote a wheel, and its version, which may be empty.
 record BuildBackendNameAndVersion(String name, String version) {
-  private static final Pattern FIELD =
+  private static final Pattern GENERATOR_FIELD_PATTERN =
       Pattern.compile(
           "(?im)^Generator:\\s*([a-z0-9._-]{1,60})\\s*\\(?\\s*v?([0-9][^\\s()]{0,60})?");
 
   /// From this version on setuptools writes wheels itself, and says so.
-  private static final String OWN_WHEELS = "setuptools<70.1";
+  private static final String OLD_SETUPTOOLS_REQUIREMENT = "setuptools<70.1";
 
   /// What the text of a WHEEL file names.
-  static Optional<BuildBackendNameAndVersion> of(String wheel) {
-    Matcher field = FIELD.matcher(wheel);
+  static Optional<BuildBackendNameAndVersion> parse(String wheelFileText) {
+    Matcher field = GENERATOR_FIELD_PATTERN.matcher(wheelFileText);
     return field.find()
         ? Optional.of(
             new BuildBackendNameAndVersion(
@@ -27,24 +27,26 @@ record BuildBackendNameAndVersion(String name, String version) {
   }
 
   /// The requirements that bring the tools which wrote the wheel.
-  List<String> pins(PyprojectBuildSystem system) {
+  List<String> toBuildRequirements(PyprojectBuildSystem buildSystem) {
     // A version with a local part or a day in it was never released as such.
-    Optional<Version> released =
+    Optional<Version> releasedVersion =
         Version.tryParse(version.replaceFirst("\\+.*|\\.post20\\d{6}$", ""));
-    if (released.isEmpty()) {
+    if (releasedVersion.isEmpty()) {
       return List.of();
     }
-    String pin = "==" + released.get();
+    String versionSpecifier = "==" + releasedVersion.get();
     return switch (name) {
-      case "bdist_wheel" -> List.of("wheel" + pin, OWN_WHEELS);
+      case "bdist_wheel" -> List.of("wheel" + versionSpecifier, OLD_SETUPTOOLS_REQUIREMENT);
       case "flit" ->
-          system.backend().startsWith("flit.")
-              ? List.of("flit-core" + pin, "flit" + pin)
-              : List.of("flit-core" + pin);
+          buildSystem.backend().startsWith("flit.")
+              ? List.of("flit-core" + versionSpecifier, "flit" + versionSpecifier)
+              : List.of("flit-core" + versionSpecifier);
       case "poetry" ->
-          List.of((system.backend().startsWith("poetry.masonry") ? "poetry" : "poetry-core") + pin);
-      case "meson", "mesonpy" -> List.of("meson-python" + pin);
-      case "uv" -> List.of("uv-build" + pin);
+          List.of(
+              (buildSystem.backend().startsWith("poetry.masonry") ? "poetry" : "poetry-core")
+                  + versionSpecifier);
+      case "meson", "mesonpy" -> List.of("meson-python" + versionSpecifier);
+      case "uv" -> List.of("uv-build" + versionSpecifier);
       case "setuptools",
           "hatchling",
           "poetry-core",
@@ -52,17 +54,18 @@ record BuildBackendNameAndVersion(String name, String version) {
           "pdm-pep517",
           "maturin",
           "scikit-build-core" ->
-          List.of(name + pin);
+          List.of(name + versionSpecifier);
       default -> List.of();
     };
   }
 
   /// Whether this is a setuptools that lets an installed `wheel` write METADATA.
-  boolean usesInstalledWheel() {
+  boolean usesInstalledWheelPackage() {
     return name.equals("setuptools")
         && Version.tryParse(version)
-            .filter(own ->
-                own.compareTo(Version.parse("71")) >= 0 && own.compareTo(Version.parse("75.6")) < 0)
+            .filter(setuptoolsVersion ->
+                setuptoolsVersion.compareTo(Version.parse("71")) >= 0
+                    && setuptoolsVersion.compareTo(Version.parse("75.6")) < 0)
             .isPresent();
   }
 

@@ -28,37 +28,43 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// Compares the wheel with its nearest rebuild: it proves machine code, and checks that the recipe
 /// changed nothing that gets installed.
 record ClosestRebuildVerifier(
-    WheelRebuildContext task,
-    RebuildResultCollector state,
-    RebuildInterpreterSelector pythons,
-    boolean machineCode,
+    WheelRebuildContext context,
+    RebuildResultCollector resultCollector,
+    RebuildInterpreterSelector interpreters,
+    boolean checksMachineCode,
     ProgressListener listener) {
   /// What is said of the wheel that was asked about, which may be another than the hosted one.
-  WheelVerificationResult of(
-      Optional<InspectedPublishedWheel> hosted,
+  WheelVerificationResult verify(
+      Optional<InspectedPublishedWheel> publishedWheel,
       InspectedPublishedWheel wheel,
-      RebuildRecipeWithResult result)
+      RebuildRecipeWithResult closestRebuild)
       throws InterruptedException {
     List<String> remarks = new ArrayList<>();
-    RebuildComparisonResult judged = result.judged();
-    state.published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
-    if (!state.published) {
-      remarks.add(WheelPublicationInfo.mismatch(hosted.map(one -> one.digest().hash())));
-      judged = task.judge().of(wheel).judge(judged.made());
+    RebuildComparisonResult comparison = closestRebuild.comparison();
+    resultCollector.matchesIndex =
+        publishedWheel.filter(indexWheel -> indexWheel.digest().equals(wheel.digest())).isPresent();
+    if (!resultCollector.matchesIndex) {
+      remarks.add(
+          WheelPublicationInfo.formatMismatchMessage(
+              publishedWheel.map(indexWheel -> indexWheel.digest().hash())));
+      comparison = context.comparer().withPublishedWheel(wheel).compare(comparison.rebuiltWheel());
     }
-    RebuildRecipe recipe = result.recipe();
-    if (machineCode
+    RebuildRecipe recipe = closestRebuild.recipe();
+    if (checksMachineCode
         && recipe.hermetic().isEmpty()
-        && judged.members().stream().anyMatch(VerificationFinding::isMachineCode)) {
-      MatchingCompilerFinder.Outcome proof = prove(wheel, recipe, judged);
+        && comparison.findings().stream().anyMatch(VerificationFinding::isUnprovenMachineCode)) {
+      MatchingCompilerFinder.CompilerAttempt proof = verifyMachineCode(wheel, recipe, comparison);
       recipe = proof.recipe();
-      judged = proof.judged();
-      if (judged.causes().contains(MismatchOrFailureCause.NOT_PROVEN) && recipe.root().isEmpty()) {
-        PublisherCompilerGuesser publisher = PublisherCompilerGuesser.of(wheel);
-        state.image = publisher.image();
-        state.unstableRust = publisher.lacksRust();
+      comparison = proof.comparison();
+      if (comparison.causes().contains(MismatchOrFailureCause.NOT_PROVEN)
+          && recipe.root().isEmpty()) {
+        PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheel);
+        resultCollector.suggestedImage = compilerGuesser.guessManylinuxImage();
+        resultCollector.unstableRustNote = compilerGuesser.describeUnstableRust();
       }
-      remarks.addFirst(state.unstableRust.map(why -> why + "; ").orElse("") + proof.remark());
+      remarks.addFirst(
+          resultCollector.unstableRustNote.map(reason -> reason + "; ").orElse("")
+              + proof.remark());
       recipe
           .compilation()
           .map(RebuildCompilerSettings::crateVersions)
@@ -66,120 +72,133 @@ record ClosestRebuildVerifier(
           .ifPresent(crates ->
               remarks.add("it has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
     }
-    if (task.source().kind() == SourcePackage.Kind.COMMIT) {
-      judged = judged.with(judged.members(), List.of(MismatchOrFailureCause.FROM_COMMIT));
+    if (context.source().kind() == SourcePackage.Kind.COMMIT) {
+      comparison =
+          comparison.withFindings(
+              comparison.findings(), List.of(MismatchOrFailureCause.FROM_COMMIT));
     }
-    recipe.hermetic().map(HermeticRebuildSettings::remark).ifPresent(remarks::add);
+    recipe.hermetic().map(HermeticRebuildSettings::describeToolchain).ifPresent(remarks::add);
     if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
-      judged = judged.withProofRequired();
+      comparison = comparison.rejectUnverifiedMachineCode();
     }
     if (recipe.hermetic().isEmpty()) {
-      judged =
-          heldToItsPins(judged, remarks)
-              .plus(
-                  RebuildToDefaultBuildComparer.notes(
-                      task,
-                      result,
-                      judged.members(),
-                      pythons.of(recipe.pythonMinor()).orElseThrow()));
+      comparison =
+          enforceHermeticLock(comparison, remarks)
+              .withNotes(
+                  RebuildToDefaultBuildComparer.findDifferences(
+                      context,
+                      closestRebuild,
+                      comparison.findings(),
+                      interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow()));
     }
-    addClosingRemarks(wheel, result, judged, remarks);
-    boolean edited = !state.published && result.judged().result() == WheelMatchLevel.MATCH;
-    return state.result(
+    addClosingRemarks(wheel, closestRebuild, comparison, remarks);
+    boolean isEditedLocally =
+        !resultCollector.matchesIndex
+            && closestRebuild.comparison().matchLevel() == WheelMatchLevel.MATCH;
+    return resultCollector.createResult(
         WheelToSdistStageResult.ofRebuild(
-            state.original.release(),
-            judged.archive(),
-            judged.members(),
-            edited ? List.of(MismatchOrFailureCause.EDITED) : judged.causes(),
+            resultCollector.wheelToVerify.release(),
+            comparison.byteMatchStatus(),
+            comparison.findings(),
+            isEditedLocally ? List.of(MismatchOrFailureCause.EDITED) : comparison.causes(),
             remarks),
-        Optional.of(new RebuildRecipeWithResult(recipe, judged, result.leftOut())));
+        Optional.of(
+            new RebuildRecipeWithResult(recipe, comparison, closestRebuild.omittedTools())));
   }
 
   private void addClosingRemarks(
       InspectedPublishedWheel wheel,
-      RebuildRecipeWithResult result,
-      RebuildComparisonResult judged,
+      RebuildRecipeWithResult closestRebuild,
+      RebuildComparisonResult comparison,
       List<String> remarks) {
     wheel
-        .refusal()
+        .validationProblem()
         .map(problem -> "contradicts itself: " + ProblemFormatter.oneLine(problem))
         .ifPresent(remarks::add);
-    if (!result.leftOut().isEmpty()) {
-      String tools = String.join(", ", result.leftOut());
+    if (!closestRebuild.omittedTools().isEmpty()) {
+      String tools = String.join(", ", closestRebuild.omittedTools());
       remarks.add("was rebuilt without " + tools + ", which the source forbids or no index has");
     }
-    if (!judged.sameName()) {
-      remarks.add("the rebuilt wheel is called " + judged.made().fileName());
+    if (!comparison.hasSameName()) {
+      remarks.add("the rebuilt wheel is called " + comparison.rebuiltWheel().fileName());
     }
-    if (judged.grade().compareTo(RebuildSimilarityLevel.SAME_CONTENT) > 0) {
-      int all = wheel.facts().files().size();
-      long others =
-          RebuildComparisonResult.likeness(judged.members()).stream()
-              .filter(VerificationFinding::published)
+    if (comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) > 0) {
+      int fileCount = wheel.properties().sha256ByPath().size();
+      long differingCount =
+          RebuildComparisonResult.findingsForRanking(comparison.findings()).stream()
+              .filter(VerificationFinding::existsInPublished)
               .count();
-      remarks.add(all - others + " of " + all + " files are identical");
+      remarks.add(fileCount - differingCount + " of " + fileCount + " files are identical");
     }
-    state
+    resultCollector
         .buildDate
-        .filter(_ -> state.published)
-        .flatMap(EstimatedWheelBuildDate::remark)
+        .filter(_ -> resultCollector.matchesIndex)
+        .flatMap(EstimatedWheelBuildDate::describeUncertainty)
         .ifPresent(remarks::add);
   }
 
   /// The tags of a wheel are its uploader's choice. So the name that the source gives its wheel
   /// decides whether the pins were for it.
-  private RebuildComparisonResult heldToItsPins(
-      RebuildComparisonResult judged, List<String> remarks) {
-    Optional<VerificationFinding> unproven =
-        judged.members().stream().filter(VerificationFinding::isMachineCode).findFirst();
+  private RebuildComparisonResult enforceHermeticLock(
+      RebuildComparisonResult comparison, List<String> remarks) {
+    Optional<VerificationFinding> machineCodeFinding =
+        comparison.findings().stream()
+            .filter(VerificationFinding::isUnprovenMachineCode)
+            .findFirst();
     Optional<MultiTargetBuildLock> lock =
-        unproven
+        machineCodeFinding
             .flatMap(_ ->
-                new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())
-            .filter(all -> all.first().hermeticToolchain().isPresent());
+                new NativeDependencyScanner(context.source(), context.comparer().cache())
+                    .readProjectLock())
+            .filter(projectLock -> projectLock.first().hermeticToolchain().isPresent());
     if (lock.isEmpty()) {
-      return judged;
+      return comparison;
     }
     remarks.add("the hermetic lock of its source is for another Python or platform");
     if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
-      return judged;
+      return comparison;
     }
-    WheelName built = WheelName.parse(judged.made().fileName());
+    WheelName rebuiltName = WheelName.parse(comparison.rebuiltWheel().fileName());
     return lock.get().locks().stream()
-            .allMatch(one ->
-                HermeticBuildDetector.candidates(one, built, true, Optional.empty()).isEmpty())
-        ? judged.plus(
+            .allMatch(targetLock ->
+                HermeticBuildDetector.findCandidateSettings(
+                        targetLock, rebuiltName, true, Optional.empty())
+                    .isEmpty())
+        ? comparison.withNotes(
             List.of(
-                VerificationFinding.of(FindingType.NOT_CHECKED, unproven.orElseThrow().member())
-                    .naming(
+                VerificationFinding.of(
+                        FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
+                    .withHeadlineDetail(
                         new FindingHeadlineDetail.Remark(
                             "this hermetic release has no pins for its Python"))
                     .asNote()))
-        : judged.withProofRequired();
+        : comparison.rejectUnverifiedMachineCode();
   }
 
-  private MatchingCompilerFinder.Outcome prove(
-      InspectedPublishedWheel wheel, RebuildRecipe recipe, RebuildComparisonResult judged)
+  private MatchingCompilerFinder.CompilerAttempt verifyMachineCode(
+      InspectedPublishedWheel wheel, RebuildRecipe recipe, RebuildComparisonResult comparison)
       throws InterruptedException {
-    PublishedWheelRebuilder builds = pythons.of(recipe.pythonMinor()).orElseThrow();
-    MatchingCompilerFinder proof =
+    PublishedWheelRebuilder rebuilder =
+        interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow();
+    MatchingCompilerFinder compilerFinder =
         new MatchingCompilerFinder(
-            task.judge().of(wheel),
-            builds,
-            (other, date) ->
-                other
+            context.comparer().withPublishedWheel(wheel),
+            rebuilder,
+            (candidateRecipe, crateCutoff) ->
+                candidateRecipe
                     .imitation()
                     .build(
-                        builds,
-                        task.source(),
-                        task.listing(),
-                        other.exactTools(Path.of(wheel.name().fileName())),
-                        date,
-                        other.compilation()),
-            task.crates(),
+                        rebuilder,
+                        context.source(),
+                        context.sdistListing(),
+                        candidateRecipe.toExactToolSelection(Path.of(wheel.name().fileName())),
+                        crateCutoff,
+                        candidateRecipe.compilation()),
+            context.crateCutoffs(),
             listener);
-    return state.original instanceof WheelToVerify.ByRecipe && recipe.compilation().isPresent()
-        ? proof.check(recipe, judged)
-        : proof.search(recipe, judged);
+    return resultCollector.wheelToVerify instanceof WheelToVerify.ByRecipe
+            && recipe.compilation().isPresent()
+        ? compilerFinder.checkExistingRebuild(recipe, comparison)
+        : compilerFinder.search(recipe, comparison);
   }
 }

@@ -20,11 +20,13 @@ final class HermeticBuildDetector {
 
   /// The part of a lock that is for a wheel. If the Python of its tag has no pins for it, that is
   /// another which has some.
-  static BuildLock target(MultiTargetBuildLock lock, WheelName wheel) {
+  static BuildLock selectTargetLock(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
-        .flatMap(anyPlatform ->
+        .flatMap(allowAnyPlatformTag ->
             Stream.concat(Stream.of(lock.bestMatch(wheel)), lock.locks().stream())
-                .filter(one -> !candidates(one, wheel, anyPlatform, Optional.empty()).isEmpty()))
+                .filter(targetLock ->
+                    !findCandidateSettings(targetLock, wheel, allowAnyPlatformTag, Optional.empty())
+                        .isEmpty()))
         .findFirst()
         .orElse(lock.first());
   }
@@ -32,38 +34,47 @@ final class HermeticBuildDetector {
   /// The builds that may have made it, the likeliest first. They differ only in the repair. There
   /// are none if the lock of its source is not hermetic, or not for this wheel.
   ///
-  /// @param time of all files of the wheel, if it is canonical
-  static List<HermeticRebuildSettings> candidates(
-      BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
-    PackagePins own = lock.projectEntry().pins();
-    PinnedToolchain pinned = lock.hermeticToolchain().map(shared -> shared.with(own)).orElse(null);
-    if (pinned == null || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+  /// @param canonicalEpochSeconds of all files of the wheel, if it is canonical
+  static List<HermeticRebuildSettings> findCandidateSettings(
+      BuildLock lock,
+      WheelName wheel,
+      boolean hasMachineCode,
+      Optional<Long> canonicalEpochSeconds) {
+    PackagePins projectPins = lock.projectEntry().pins();
+    PinnedToolchain toolchain =
+        lock.hermeticToolchain()
+            .map(sharedToolchain -> sharedToolchain.with(projectPins))
+            .orElse(null);
+    if (toolchain == null || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.
-    String python = pinned.spec().python();
-    String abis =
-        (PythonVersionName.of(python).freeThreaded() ? "abi3t" : "abi3")
+    String pythonVersion = toolchain.spec().python();
+    String abiRegex =
+        (PythonVersionName.of(pythonVersion).freeThreaded() ? "abi3t" : "abi3")
             + "|none|cp3\\+?0*"
-            + python.substring("3.".length());
-    String platforms = pinned.spec().platform().wheelTagRegex() + (hasMachineCode ? "|any" : "");
+            + pythonVersion.substring("3.".length());
+    String platformRegex =
+        toolchain.spec().platform().wheelTagRegex() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
-        .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
+        .noneMatch(tag -> tag.abi().matches(abiRegex) && tag.platform().matches(platformRegex))) {
       return List.of();
     }
     // ZIP has even seconds only, and the time of asaman is odd.
     long epoch =
-        time.filter(even -> even + 1 != BuildSettings.DEFAULT_EPOCH)
+        canonicalEpochSeconds
+            .filter(zipEpochSeconds -> zipEpochSeconds + 1 != BuildSettings.DEFAULT_EPOCH)
             .orElse(BuildSettings.DEFAULT_EPOCH);
     return Stream.concat(
-            Stream.of(WheelRepairSettings.AUTO), RebuildRecipeGuesser.platform(wheel).stream())
+            Stream.of(WheelRepairSettings.AUTO),
+            RebuildRecipeGuesser.findAuditwheelPlatform(wheel).stream())
         .flatMap(platform ->
             Stream.of(false, true)
                 .map(strip ->
                     new HermeticRebuildSettings(
-                        pinned.spec().toString(),
-                        pinned.packageLines(),
-                        own.switches(),
+                        toolchain.spec().toString(),
+                        toolchain.packageLines(),
+                        projectPins.switches(),
                         platform,
                         strip,
                         epoch)))

@@ -15,44 +15,45 @@ import org.asaman.formats.wheel.WheelName;
 /// A wheel that what is made is held against.
 ///
 /// @param file the wheel under its own name
-/// @param refusal in what it does not agree with itself, such as RECORD with what is there
+/// @param validationProblem in what it does not agree with itself, such as RECORD with what is
+///   there
 record InspectedPublishedWheel(
     WheelName name,
     Path file,
     Digest digest,
-    WheelArchiveProperties facts,
-    Optional<Problem> refusal) {
+    WheelArchiveProperties properties,
+    Optional<Problem> validationProblem) {
 
-  /// @param folder is made, and holds the file
-  static InspectedPublishedWheel of(
-      Digest digest, WheelName name, Path folder, DiskCacheStore store) {
+  /// @param directory is made, and holds the file
+  static InspectedPublishedWheel inspect(
+      Digest digest, WheelName name, Path directory, DiskCacheStore cache) {
     try {
-      Path file = Files.createDirectory(folder).resolve(name.fileName());
-      store.materialize(digest, file);
+      Path file = Files.createDirectory(directory).resolve(name.fileName());
+      cache.materialize(digest, file);
       return new InspectedPublishedWheel(
-          name, file, digest, WheelArchiveProperties.of(file), refusal(file, name));
+          name, file, digest, WheelArchiveProperties.read(file), findValidationProblem(file, name));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be used", e);
+      throw AsamanException.badFile(directory, "cannot be used", e);
     } catch (AsamanException e) {
-      throw new AsamanException(named(e.problem(), name), e);
+      throw new AsamanException(withWheelName(e.problem(), name), e);
     }
   }
 
-  private static Optional<Problem> refusal(Path file, WheelName name) {
+  private static Optional<Problem> findValidationProblem(Path file, WheelName name) {
     try (ValidatedWheel _ = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       return Optional.empty();
     } catch (AsamanException e) {
-      return Optional.of(named(e.problem(), name));
+      return Optional.of(withWheelName(e.problem(), name));
     }
   }
 
   /// The problem of a wheel under its own name, not that of a file of the store.
-  private static Problem named(Problem problem, WheelName name) {
+  private static Problem withWheelName(Problem problem, WheelName name) {
     return switch (problem) {
-      case Problem.BadArchive(String _, String member, String what) ->
-          new Problem.BadWheel(name.fileName(), member, what);
-      case Problem.BadWheel(String _, String member, String what) ->
-          new Problem.BadWheel(name.fileName(), member, what);
+      case Problem.BadArchive(String _, String member, String message) ->
+          new Problem.BadWheel(name.fileName(), member, message);
+      case Problem.BadWheel(String _, String member, String message) ->
+          new Problem.BadWheel(name.fileName(), member, message);
       default -> problem;
     };
   }

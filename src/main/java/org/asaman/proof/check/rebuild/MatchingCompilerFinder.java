@@ -32,256 +32,304 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.
 record MatchingCompilerFinder(
-    PublishedToRebuiltWheelComparer judge,
-    PublishedWheelRebuilder builds,
-    Rebuilder rebuilder,
-    RustCrateCutoffDateSelector crates,
+    PublishedToRebuiltWheelComparer comparer,
+    PublishedWheelRebuilder wheelRebuilder,
+    RecipeBuilder recipeBuilder,
+    RustCrateCutoffDateSelector crateCutoffs,
     ProgressListener listener) {
   /// Builds as a recipe says.
-  interface Rebuilder {
-    PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> cratesAsOf)
+  interface RecipeBuilder {
+    PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
         throws InterruptedException;
   }
 
   /// @param remark says how far the proof came
-  record Outcome(RebuildRecipe recipe, RebuildComparisonResult judged, String remark) {}
+  record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
 
   /// Gives the proven rebuild. Without a proof it gives the nearest try if only that one passes, or
-  /// else `ordinary` with what that try found.
-  Outcome search(RebuildRecipe recipe, RebuildComparisonResult ordinary)
+  /// else `baseline` with what that try found.
+  CompilerAttempt search(RebuildRecipe recipe, RebuildComparisonResult baseline)
       throws InterruptedException {
-    PublisherCompilerGuesser publisher = PublisherCompilerGuesser.of(judge.hosted());
-    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || publisher.modules().isEmpty()) {
-      return unproven(recipe, ordinary, MachineCodeEquivalenceReport.ONLY_X86_64, false);
+    PublisherCompilerGuesser compilerGuesser =
+        PublisherCompilerGuesser.of(comparer.publishedWheel());
+    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || compilerGuesser.modules().isEmpty()) {
+      return markUnproven(
+          recipe, baseline, MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE, false);
     }
     // An image that could not build the wheel has been replaced by a toolchain already.
-    boolean inImage = recipe.root().isPresent() && recipe.compilation().isEmpty();
+    boolean usesImageCompiler = recipe.root().isPresent() && recipe.compilation().isEmpty();
 
-    List<Outcome> tried = new ArrayList<>();
+    List<CompilerAttempt> attempts = new ArrayList<>();
     Optional<Problem> failure = Optional.empty();
     try {
-      if (inImage) {
-        tryEach(publisher.inImage(), publisher, recipe, tried);
+      if (usesImageCompiler) {
+        tryCandidates(compilerGuesser.guessSettingsForImage(), compilerGuesser, recipe, attempts);
       } else {
-        for (ToolchainSpec spec : publisher.toolchains(builds.toolchainProvider()::listVersions)) {
-          if (tried.stream().noneMatch(MatchingCompilerFinder::isFinal)) {
-            tryEach(ways(spec, publisher, recipe, ordinary), publisher, recipe, tried);
+        for (ToolchainSpec spec :
+            compilerGuesser.guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
+          if (attempts.stream().noneMatch(MatchingCompilerFinder::cannotBeImproved)) {
+            tryCandidates(
+                prepareCandidateSettings(spec, compilerGuesser, recipe, baseline),
+                compilerGuesser,
+                recipe,
+                attempts);
           }
         }
       }
     } catch (AsamanException e) {
       failure = Optional.of(e.problem());
     }
-    boolean temporary = failure.filter(Problem::isTransient).isPresent();
-    if (tried.isEmpty()) {
-      return unproven(
+    boolean isTransient = failure.filter(Problem::isTransient).isPresent();
+    if (attempts.isEmpty()) {
+      return markUnproven(
           recipe,
-          ordinary,
+          baseline,
           failure
               .map(problem -> "no rebuild with its compiler: " + ProblemFormatter.oneLine(problem))
               .orElse("its machine code does not name GCC, Clang or rustc"),
-          temporary);
+          isTransient);
     }
-    Outcome nearest =
-        isFinal(tried.getLast())
-            ? tried.getLast()
-            : Collections.min(tried, Comparator.comparingInt(MatchingCompilerFinder::distance));
-    Outcome outcome = conclude(recipe, ordinary, nearest, temporary);
-    return new Outcome(
-        outcome.recipe(),
-        RustCrateCutoffDateSelector.marked(
-            outcome.judged(), otherCrates(publisher, nearest), judge.hosted()),
-        outcome.remark());
+    CompilerAttempt closestAttempt =
+        cannotBeImproved(attempts.getLast())
+            ? attempts.getLast()
+            : Collections.min(
+                attempts, Comparator.comparingInt(MatchingCompilerFinder::countMismatches));
+    CompilerAttempt attempt = selectFinalResult(recipe, baseline, closestAttempt, isTransient);
+    return new CompilerAttempt(
+        attempt.recipe(),
+        RustCrateCutoffDateSelector.flagMismatchedCrates(
+            attempt.comparison(),
+            findMismatchedCrates(compilerGuesser, closestAttempt),
+            comparer.publishedWheel()),
+        attempt.remark());
   }
 
-  private List<RebuildCompilerSettings> ways(
+  private List<RebuildCompilerSettings> prepareCandidateSettings(
       ToolchainSpec spec,
-      PublisherCompilerGuesser publisher,
+      PublisherCompilerGuesser compilerGuesser,
       RebuildRecipe recipe,
-      RebuildComparisonResult ordinary)
+      RebuildComparisonResult baseline)
       throws InterruptedException {
-    phase("toolchain");
-    PinnedToolchain toolchain = builds.toolchainProvider().resolve(spec);
+    reportPhase("toolchain");
+    PinnedToolchain toolchain = wheelRebuilder.toolchainProvider().resolve(spec);
     // Wheels that need the same toolchain share one download.
-    var _ = builds.toolchainProvider().install(toolchain);
-    List<RebuildCompilerSettings> ways =
-        publisher.with(toolchain, recipe.pythonMinor()).stream()
-            .map(way ->
-                mayHoldLibrary(ordinary)
-                    ? way.with(RebuildCompilerSettings.Adjustment.SYSTEM_LIBRARIES)
-                    : way)
+    var _ = wheelRebuilder.toolchainProvider().install(toolchain);
+    List<RebuildCompilerSettings> candidateSettings =
+        compilerGuesser.guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion()).stream()
+            .map(settings ->
+                mayBundleLibrary(baseline)
+                    ? settings.withAdjustment(
+                        RebuildCompilerSettings.CompilerAdjustment.SYSTEM_LIBRARIES)
+                    : settings)
             .toList();
     // maturin's action gives Cargo a target, and setuptools-rust does not.
     return recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"))
-        ? ways
-        : ways.reversed();
+        ? candidateSettings
+        : candidateSettings.reversed();
   }
 
-  private void tryEach(
-      List<RebuildCompilerSettings> ways,
-      PublisherCompilerGuesser publisher,
+  private void tryCandidates(
+      List<RebuildCompilerSettings> candidateSettings,
+      PublisherCompilerGuesser compilerGuesser,
       RebuildRecipe recipe,
-      List<Outcome> tried)
+      List<CompilerAttempt> attempts)
       throws InterruptedException {
-    for (RebuildCompilerSettings way : ways) {
-      Outcome outcome = attempt(publisher, recipe, way);
-      if (distance(outcome) > 0 && isLinkedOtherwise(publisher, outcome)) {
-        Outcome other = attempt(publisher, recipe, way.linking(publisher.linked()));
-        outcome = distance(other) < distance(outcome) ? other : outcome;
+    for (RebuildCompilerSettings settings : candidateSettings) {
+      CompilerAttempt attempt = trySettings(compilerGuesser, recipe, settings);
+      if (countMismatches(attempt) > 0 && hasDifferentLinkOrder(compilerGuesser, attempt)) {
+        CompilerAttempt relinkedAttempt =
+            trySettings(
+                compilerGuesser, recipe, settings.withLinkOrder(compilerGuesser.linkOrders()));
+        attempt =
+            countMismatches(relinkedAttempt) < countMismatches(attempt) ? relinkedAttempt : attempt;
       }
-      tried.add(outcome);
-      if (isFinal(outcome)) {
+      attempts.add(attempt);
+      if (cannotBeImproved(attempt)) {
         return;
       }
     }
   }
 
   /// Whether no other try can do better.
-  private static boolean isFinal(Outcome outcome) {
-    return reports(outcome.judged())
-        .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty());
+  private static boolean cannotBeImproved(CompilerAttempt attempt) {
+    return machineCodeReports(attempt.comparison())
+        .allMatch(report -> report.cause().isEmpty() || !report.libraries().isEmpty());
   }
 
-  private Outcome attempt(
-      PublisherCompilerGuesser publisher, RebuildRecipe recipe, RebuildCompilerSettings way)
+  private CompilerAttempt trySettings(
+      PublisherCompilerGuesser compilerGuesser,
+      RebuildRecipe recipe,
+      RebuildCompilerSettings settings)
       throws InterruptedException {
-    Optional<Instant> date = crates.upload();
-    Outcome outcome = build(recipe, way, date);
-    if (!otherCrates(publisher, outcome).isEmpty()) {
-      Outcome earlier = build(recipe, way, crates.dayBefore());
-      if (otherCrates(publisher, earlier).isEmpty()) {
-        outcome = earlier;
-        date = crates.dayBefore();
+    Optional<Instant> crateCutoff = crateCutoffs.uploadTime();
+    CompilerAttempt attempt = build(recipe, settings, crateCutoff);
+    if (!findMismatchedCrates(compilerGuesser, attempt).isEmpty()) {
+      CompilerAttempt olderCratesAttempt = build(recipe, settings, crateCutoffs.dayBeforeUpload());
+      if (findMismatchedCrates(compilerGuesser, olderCratesAttempt).isEmpty()) {
+        attempt = olderCratesAttempt;
+        crateCutoff = crateCutoffs.dayBeforeUpload();
       }
     }
-    return differsOnlyInData(outcome) && way.pinned().isPresent()
-        ? build(recipe, way.with(RebuildCompilerSettings.Adjustment.RED_HAT_START_UP), date)
-        : outcome;
+    return differsOnlyInData(attempt) && settings.parseToolchain().isPresent()
+        ? build(
+            recipe,
+            settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.RED_HAT_START_UP),
+            crateCutoff)
+        : attempt;
   }
 
-  private Outcome build(
-      RebuildRecipe recipe, RebuildCompilerSettings way, Optional<Instant> cratesAsOf)
+  private CompilerAttempt build(
+      RebuildRecipe recipe, RebuildCompilerSettings settings, Optional<Instant> crateCutoff)
       throws InterruptedException {
-    PublishedWheelRebuilder.RebuiltWheel made = rebuilder.build(recipe.with(way), cratesAsOf);
-    return compare(recipe.with(way.withCratesOf(made, crates.cargo())), made);
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        recipeBuilder.build(recipe.withCompilerSettings(settings), crateCutoff);
+    return compare(
+        recipe.withCompilerSettings(
+            settings.withCrateVersionsOf(rebuiltWheel, crateCutoffs.cargoFiles())),
+        rebuiltWheel);
   }
 
-  private List<String> otherCrates(PublisherCompilerGuesser publisher, Outcome outcome) {
-    List<String> chosen = outcome.recipe().compilation().orElseThrow().crateVersions();
-    return chosen.isEmpty()
+  private List<String> findMismatchedCrates(
+      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+    List<String> resolvedCrates = attempt.recipe().compilation().orElseThrow().crateVersions();
+    return resolvedCrates.isEmpty()
         ? List.of()
-        : RustCrateCutoffDateSelector.others(publisher.crates(), rebuilt(outcome).crates(), chosen);
+        : RustCrateCutoffDateSelector.findMismatchedCrates(
+            compilerGuesser.crateVersions(),
+            inspectRebuiltWheel(attempt).crateVersions(),
+            resolvedCrates);
   }
 
-  private PublisherCompilerGuesser rebuilt(Outcome outcome) {
+  private PublisherCompilerGuesser inspectRebuiltWheel(CompilerAttempt attempt) {
     return PublisherCompilerGuesser.of(
-        judge.hosted().name(), judge.store().verifiedPath(outcome.judged().made().digest()));
+        comparer.publishedWheel().name(),
+        comparer.cache().verifiedPath(attempt.comparison().rebuiltWheel().digest()));
   }
 
   /// Whether a rebuilt module names the files of a published one in another order.
-  private boolean isLinkedOtherwise(PublisherCompilerGuesser publisher, Outcome outcome) {
-    return rebuilt(outcome).linked().stream()
-        .anyMatch(ours ->
-            publisher.linked().stream()
-                .anyMatch(
-                    theirs -> !ours.equals(theirs) && Set.copyOf(ours).equals(Set.copyOf(theirs))));
+  private boolean hasDifferentLinkOrder(
+      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+    return inspectRebuiltWheel(attempt).linkOrders().stream()
+        .anyMatch(rebuiltOrder ->
+            compilerGuesser.linkOrders().stream()
+                .anyMatch(publishedOrder ->
+                    !rebuiltOrder.equals(publishedOrder)
+                        && Set.copyOf(rebuiltOrder).equals(Set.copyOf(publishedOrder))));
   }
 
   /// The same for a wheel that a given recipe already built with its toolchain.
-  Outcome check(RebuildRecipe recipe, RebuildComparisonResult built) {
-    return conclude(recipe, built, compare(recipe, built.made()), false);
+  CompilerAttempt checkExistingRebuild(RebuildRecipe recipe, RebuildComparisonResult comparison) {
+    return selectFinalResult(recipe, comparison, compare(recipe, comparison.rebuiltWheel()), false);
   }
 
-  private Outcome compare(RebuildRecipe recipe, PublishedWheelRebuilder.RebuiltWheel made) {
-    phase("prove");
-    RebuildComparisonResult judged = judge.prove(made);
-    List<MachineCodeEquivalenceReport> reports = reports(judged).toList();
-    return new Outcome(
+  private CompilerAttempt compare(
+      RebuildRecipe recipe, PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    reportPhase("prove");
+    RebuildComparisonResult comparison = comparer.compareIncludingMachineCode(rebuiltWheel);
+    List<MachineCodeEquivalenceReport> reports = machineCodeReports(comparison).toList();
+    return new CompilerAttempt(
         recipe,
-        judged,
+        comparison,
         "with "
             + recipe
                 .compilation()
-                .filter(one -> one.pinned().isPresent())
+                .filter(settings -> settings.parseToolchain().isPresent())
                 .map(RebuildCompilerSettings::toolchain)
                 .orElse("the compiler of the image")
             + ", "
             + (reports.isEmpty()
                 ? "no functions were compared"
-                : MachineCodeEquivalenceReport.sum(reports).sentence()));
+                : MachineCodeEquivalenceReport.merge(reports).describe()));
   }
 
-  private static Outcome conclude(
-      RebuildRecipe recipe, RebuildComparisonResult ordinary, Outcome nearest, boolean temporary) {
-    List<VerificationFinding> found = nearest.judged().members();
+  private static CompilerAttempt selectFinalResult(
+      RebuildRecipe recipe,
+      RebuildComparisonResult baseline,
+      CompilerAttempt closestAttempt,
+      boolean isTransient) {
+    List<VerificationFinding> closestFindings = closestAttempt.comparison().findings();
     // The image's auditwheel may have bundled the very same libraries.
-    if ((ordinary.result() == WheelMatchLevel.DIFFERS && VerificationFinding.isOwnCodeProven(found))
-        || nearest.judged().result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
-      return nearest;
+    if ((baseline.matchLevel() == WheelMatchLevel.DIFFERS
+            && VerificationFinding.isProvenExceptBundledLibraries(closestFindings))
+        || closestAttempt.comparison().matchLevel().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
+      return closestAttempt;
     }
     // Imports and strings of another compiler can make the ordinary rebuild differ.
-    if (nearest.judged().result().compareTo(ordinary.result()) < 0) {
-      return unproven(nearest.recipe(), nearest.judged(), nearest.remark(), temporary);
+    if (closestAttempt.comparison().matchLevel().compareTo(baseline.matchLevel()) < 0) {
+      return markUnproven(
+          closestAttempt.recipe(),
+          closestAttempt.comparison(),
+          closestAttempt.remark(),
+          isTransient);
     }
-    Map<String, VerificationFinding> compared =
-        found.stream()
-            .filter(one -> one.code().isPresent())
-            .collect(Collectors.toMap(VerificationFinding::member, one -> one));
+    Map<String, VerificationFinding> codeFindingsByMember =
+        closestFindings.stream()
+            .filter(finding -> finding.machineCodeReport().isPresent())
+            .collect(Collectors.toMap(VerificationFinding::path, finding -> finding));
     List<VerificationFinding> findings =
-        ordinary.members().stream()
-            .map(one ->
-                Optional.ofNullable(compared.get(one.member()))
-                    .map(other -> one.with(other.code().orElseThrow(), other.listings()))
-                    .orElse(one))
+        baseline.findings().stream()
+            .map(finding ->
+                Optional.ofNullable(codeFindingsByMember.get(finding.path()))
+                    .map(detailedFinding ->
+                        finding.withMachineCodeReport(
+                            detailedFinding.machineCodeReport().orElseThrow(),
+                            detailedFinding.disassemblyDiffs()))
+                    .orElse(finding))
             .toList();
-    String rest =
-        found.getFirst().code().isPresent()
+    String remarkSuffix =
+        closestFindings.getFirst().machineCodeReport().isPresent()
             ? ""
             : "; "
-                + found.getFirst().member()
+                + closestFindings.getFirst().path()
                 + " "
-                + ResultAndFindingFormatter.what(found.getFirst());
-    return unproven(recipe, ordinary.with(findings, List.of()), nearest.remark() + rest, temporary);
+                + ResultAndFindingFormatter.describeFinding(closestFindings.getFirst());
+    return markUnproven(
+        recipe,
+        baseline.withFindings(findings, List.of()),
+        closestAttempt.remark() + remarkSuffix,
+        isTransient);
   }
 
-  private static Outcome unproven(
-      RebuildRecipe recipe, RebuildComparisonResult ordinary, String why, boolean temporary) {
-    return new Outcome(
+  private static CompilerAttempt markUnproven(
+      RebuildRecipe recipe, RebuildComparisonResult baseline, String reason, boolean isTransient) {
+    return new CompilerAttempt(
         recipe,
-        ordinary.with(
-            ordinary.members(),
-            temporary
+        baseline.withFindings(
+            baseline.findings(),
+            isTransient
                 ? List.of(MismatchOrFailureCause.NOT_PROVEN, MismatchOrFailureCause.NO_ANSWER)
                 : List.of(MismatchOrFailureCause.NOT_PROVEN)),
-        why);
+        reason);
   }
 
-  private static boolean differsOnlyInData(Outcome outcome) {
-    return reports(outcome.judged())
-        .flatMap(code -> code.cause().stream())
+  private static boolean differsOnlyInData(CompilerAttempt attempt) {
+    return machineCodeReports(attempt.comparison())
+        .flatMap(report -> report.cause().stream())
         .collect(Collectors.toSet())
         .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
   }
 
   /// The project's own code then compiles only with this machine's copy of that library.
-  private static boolean mayHoldLibrary(RebuildComparisonResult ordinary) {
-    return ordinary.members().stream()
-        .map(VerificationFinding::rule)
+  private static boolean mayBundleLibrary(RebuildComparisonResult baseline) {
+    return baseline.findings().stream()
+        .map(VerificationFinding::type)
         .anyMatch(Set.of(FindingType.MACHINE_CODE, FindingType.BUNDLED_LIBRARY)::contains);
   }
 
-  private static int distance(Outcome outcome) {
-    return reports(outcome.judged())
-        .filter(code -> code.cause().isPresent())
-        .mapToInt(code -> 1 + code.functions() - code.equal())
+  private static int countMismatches(CompilerAttempt attempt) {
+    return machineCodeReports(attempt.comparison())
+        .filter(report -> report.cause().isPresent())
+        .mapToInt(report -> 1 + report.functions() - report.equal())
         .sum();
   }
 
-  private static Stream<MachineCodeEquivalenceReport> reports(RebuildComparisonResult judged) {
-    return judged.members().stream().flatMap(finding -> finding.code().stream());
+  private static Stream<MachineCodeEquivalenceReport> machineCodeReports(
+      RebuildComparisonResult comparison) {
+    return comparison.findings().stream().flatMap(finding -> finding.machineCodeReport().stream());
   }
 
-  private void phase(String name) {
-    listener.onEvent(new ProgressEvent.Phase(judge.hosted().name().release().displayName(), name));
+  private void reportPhase(String name) {
+    listener.onEvent(
+        new ProgressEvent.Phase(comparer.publishedWheel().name().release().displayName(), name));
   }
 }

@@ -9,6 +9,6 @@ import org.asaman.formats.digest.Digest;
 
 /// The builds of one release so far, which its other wheels may match too.
 public final class PerReleaseRebuildCache {
-  final List<RebuildRecipeWithResult> built = new ArrayList<>();
-  final Map<Digest, SdistFileListing> listings = new HashMap<>();
+  final List<RebuildRecipeWithResult> rebuilds = new ArrayList<>();
+  final Map<Digest, SdistFileListing> sdistListings = new HashMap<>();
 }

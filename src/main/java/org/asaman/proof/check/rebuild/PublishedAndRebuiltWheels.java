@@ -32,12 +32,12 @@ final class PublishedAndRebuiltWheels {
   final WheelFileTree published;
   final WheelFileTree rebuilt;
   final SdistPathsByHash sdist;
-  private final PublishedAndExpectedFileTrees sides;
+  private final PublishedAndExpectedFileTrees fileTrees;
   private final Release release;
-  private final List<String> infoFolders;
+  private final List<String> distInfoDirectories;
 
   /// Where each file gets installed. One whose place is not clear has no entry.
-  private final Map<String, String> places = new HashMap<>();
+  private final Map<String, String> installPathsByMember = new HashMap<>();
 
   PublishedAndRebuiltWheels(
       WheelName name,
@@ -49,95 +49,113 @@ final class PublishedAndRebuiltWheels {
     this.rebuilt = rebuilt;
     this.sdist = sdist;
     release = name.release();
-    PathMappedFileTree found = published.installed(name.release());
-    PathMappedFileTree expected = rebuilt.installed(name.release());
-    sides = PublishedAndExpectedFileTrees.ofRebuild(name, found, expected, source);
-    infoFolders = List.of(published.infoFolder(name.release()), rebuilt.infoFolder(name.release()));
-    expected.origins().forEach((path, member) -> places.put(member, path));
-    places.keySet().removeIf(published::has);
-    found.origins().forEach((path, member) -> places.put(member, path));
+    PathMappedFileTree publishedFiles = published.toInstalledLayout(name.release());
+    PathMappedFileTree rebuiltFiles = rebuilt.toInstalledLayout(name.release());
+    fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndRebuild(
+            name, publishedFiles, rebuiltFiles, source);
+    distInfoDirectories =
+        List.of(
+            published.findDistInfoDirectory(name.release()),
+            rebuilt.findDistInfoDirectory(name.release()));
+    rebuiltFiles.originalPaths().forEach((path, member) -> installPathsByMember.put(member, path));
+    installPathsByMember.keySet().removeIf(published::hasFile);
+    publishedFiles
+        .originalPaths()
+        .forEach((path, member) -> installPathsByMember.put(member, path));
   }
 
-  Set<WheelEquivalenceCheck.Mismatch> mismatches() {
-    return WheelEquivalenceCheck.mismatches(release, published, rebuilt);
+  Set<WheelEquivalenceCheck.InstallMismatch> findMismatches() {
+    return WheelEquivalenceCheck.findMismatches(release, published, rebuilt);
   }
 
-  boolean rebuildsFolder(String top) {
-    return rebuilt.installed(release).hasFolder(top)
-        || rebuilt.emptyFolders().stream().anyMatch(folder -> folder.startsWith(top));
+  boolean rebuiltHasDirectory(String topDirectory) {
+    return rebuilt.toInstalledLayout(release).hasDirectory(topDirectory)
+        || rebuilt.emptyDirectories().stream()
+            .anyMatch(directory -> directory.startsWith(topDirectory));
   }
 
-  boolean isForLibraries(String folder) {
-    return DeclaredMachineCodeRule.isLibrary(release, folder);
+  boolean isBundledLibraryDirectory(String directory) {
+    return DeclaredMachineCodeRule.isInBundledLibraryDirectory(release, directory);
   }
 
   /// The rule that makes a difference a note.
-  Optional<HarmlessDifferenceRuleRegistry.Explanation> excuse(String member) {
-    return Optional.ofNullable(places.get(member))
-        .flatMap(path -> HarmlessDifferenceRuleRegistry.explain(sides, path));
+  Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String member) {
+    return Optional.ofNullable(installPathsByMember.get(member))
+        .flatMap(path -> HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path));
   }
 
-  VerificationFinding identify(VerificationFinding finding) {
-    String place = places.getOrDefault(finding.member(), finding.member());
-    return sides.identify(sides.withNamesake(finding, place), published, place);
+  VerificationFinding addFingerprint(VerificationFinding finding) {
+    String installPath = installPathsByMember.getOrDefault(finding.path(), finding.path());
+    return fileTrees.attachFingerprint(
+        fileTrees.attachMatchingSdistPath(finding, installPath), published, installPath);
   }
 
-  boolean isInert(String member) {
-    return places.containsKey(member)
+  boolean isNeverLoaded(String member) {
+    return installPathsByMember.containsKey(member)
         && !differsInType(member)
-        && NeverLoadedFileDetector.is(sides, places.getOrDefault(member, ""));
+        && NeverLoadedFileDetector.isNeverLoaded(
+            fileTrees, installPathsByMember.getOrDefault(member, ""));
   }
 
   /// The path within the package's own `.dist-info`; empty for any other file.
-  String infoName(String path) {
-    return infoFolders.contains(ArchiveMemberPaths.top(path))
+  String pathInDistInfo(String path) {
+    return distInfoDirectories.contains(ArchiveMemberPaths.topLevelDirectory(path))
         ? path.substring(path.indexOf('/') + 1)
         : "";
   }
 
-  boolean sameLines(String path) {
-    return published.has(path)
-        && rebuilt.has(path)
-        && published.fingerprint(path).sameLines(rebuilt.fingerprint(path));
+  boolean hasSameLines(String path) {
+    return published.hasFile(path)
+        && rebuilt.hasFile(path)
+        && published.fingerprint(path).equalsIgnoringLineEndings(rebuilt.fingerprint(path));
   }
 
   boolean differsInType(String path) {
-    return published.isLink(path) != rebuilt.isLink(path);
+    return published.isSymlink(path) != rebuilt.isSymlink(path);
   }
 
   /// What the published machine code has and the rebuilt one does not explain.
-  List<String> unexplainedCode(String path) {
-    return RebuiltMachineCodeRules.unexplained(sides, places.getOrDefault(path, ""));
+  List<String> findUnexplainedCapabilities(String path) {
+    return RebuiltMachineCodeRules.findUnexplainedSymbolsAndStrings(
+        fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
 
   /// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as
   /// they are.
   ///
-  /// @param libraries the bundled libraries that are findings of their own
-  VerificationFinding prove(VerificationFinding finding, List<String> libraries) {
-    String path = finding.member();
-    if (!finding.isMachineCode()
-        || !published.has(path)
-        || !rebuilt.has(path)
-        || !RebuiltMachineCodeRules.isCompiled(sides, places.getOrDefault(path, ""))) {
+  /// @param bundledLibraries the bundled libraries that are findings of their own
+  VerificationFinding compareMachineCode(
+      VerificationFinding finding, List<String> bundledLibraries) {
+    String path = finding.path();
+    if (!finding.isUnprovenMachineCode()
+        || !published.hasFile(path)
+        || !rebuilt.hasFile(path)
+        || !RebuiltMachineCodeRules.isCompiledElfInBothWheels(
+            fileTrees, installPathsByMember.getOrDefault(path, ""))) {
       return finding;
     }
     JvmHeapTrimmer.trim();
-    byte[] left = published.content(path, RebuiltMachineCodeRules.MOST_BYTES).orElseThrow();
-    byte[] right = rebuilt.content(path, RebuiltMachineCodeRules.MOST_BYTES).orElseThrow();
+    byte[] publishedBytes =
+        published.readBytes(path, RebuiltMachineCodeRules.MAX_BINARY_BYTES).orElseThrow();
+    byte[] rebuiltBytes =
+        rebuilt.readBytes(path, RebuiltMachineCodeRules.MAX_BINARY_BYTES).orElseThrow();
     AuditwheelBundledLibraries bundle =
-        path.equals(places.get(path))
+        path.equals(installPathsByMember.get(path))
             ? AuditwheelBundledLibraries.of(
                 path,
-                libraries,
-                published.paths().stream().map(one -> places.getOrDefault(one, one)).toList())
+                bundledLibraries,
+                published.paths().stream()
+                    .map(member -> installPathsByMember.getOrDefault(member, member))
+                    .toList())
             : AuditwheelBundledLibraries.NONE;
-    ElfEquivalenceResult comparison = ElfEquivalenceProver.compare(left, right, bundle);
-    return (comparison.proven()
+    ElfEquivalenceResult comparison =
+        ElfEquivalenceProver.compare(publishedBytes, rebuiltBytes, bundle);
+    return (comparison.isProven()
             ? new VerificationFinding(FindingType.EQUIVALENT_CODE, path, true, true, List.of())
             : finding)
-        .with(
-            MachineCodeReportFactory.of(comparison, left, right),
-            MachineCodeReportFactory.listings(path, comparison));
+        .withMachineCodeReport(
+            MachineCodeReportFactory.createReport(comparison, publishedBytes, rebuiltBytes),
+            MachineCodeReportFactory.formatFunctionDiffs(path, comparison));
   }
 }

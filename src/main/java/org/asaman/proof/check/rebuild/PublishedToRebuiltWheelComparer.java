@@ -22,145 +22,162 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// Holds wheels that were made against a hosted one.
 record PublishedToRebuiltWheelComparer(
-    DiskCacheStore store,
-    InspectedPublishedWheel hosted,
+    DiskCacheStore cache,
+    InspectedPublishedWheel publishedWheel,
     SdistPathsByHash sdist,
     Supplier<StaticallyAnalyzedProject> source) {
   /// More files than these are not named by a grade.
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_FILES_FOR_NEAR_MATCH = 3;
 
   /// The same for another wheel of the release.
-  PublishedToRebuiltWheelComparer of(InspectedPublishedWheel other) {
-    return new PublishedToRebuiltWheelComparer(store, other, sdist, source);
+  PublishedToRebuiltWheelComparer withPublishedWheel(InspectedPublishedWheel wheel) {
+    return new PublishedToRebuiltWheelComparer(cache, wheel, sdist, source);
   }
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  RebuildComparisonResult judge(PublishedWheelRebuilder.RebuiltWheel result) {
-    return judge(result, false);
+  RebuildComparisonResult compare(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    return compare(rebuiltWheel, false);
   }
 
   /// The same, with a proof of its machine code where one succeeds.
-  RebuildComparisonResult prove(PublishedWheelRebuilder.RebuiltWheel result) {
-    return judge(result, true);
+  RebuildComparisonResult compareIncludingMachineCode(
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    return compare(rebuiltWheel, true);
   }
 
-  private RebuildComparisonResult judge(
-      PublishedWheelRebuilder.RebuiltWheel result, boolean proves) {
-    Path folder = store.createTempFolder("reproduce");
+  private RebuildComparisonResult compare(
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, boolean checksMachineCode) {
+    Path tempDirectory = cache.createTempFolder("reproduce");
     try {
-      Path file = folder.resolve("made.whl");
-      store.materialize(result.digest(), file);
-      try (WheelFileTree published = new WheelFileTree(hosted.name().fileName(), hosted.file());
-          WheelFileTree rebuilt = new WheelFileTree(result.fileName(), file)) {
-        return judge(
-            result,
-            file,
-            new PublishedAndRebuiltWheels(hosted.name(), published, rebuilt, sdist, source),
-            proves);
+      Path rebuiltFile = tempDirectory.resolve("made.whl");
+      cache.materialize(rebuiltWheel.digest(), rebuiltFile);
+      try (WheelFileTree published =
+              new WheelFileTree(publishedWheel.name().fileName(), publishedWheel.file());
+          WheelFileTree rebuilt = new WheelFileTree(rebuiltWheel.fileName(), rebuiltFile)) {
+        return compare(
+            rebuiltWheel,
+            rebuiltFile,
+            new PublishedAndRebuiltWheels(publishedWheel.name(), published, rebuilt, sdist, source),
+            checksMachineCode);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be used", e);
+      throw AsamanException.badFile(tempDirectory, "cannot be used", e);
     } finally {
-      store.deleteTempFolder(folder);
+      cache.deleteTempFolder(tempDirectory);
     }
   }
 
-  private RebuildComparisonResult judge(
-      PublishedWheelRebuilder.RebuiltWheel built,
-      Path file,
+  private RebuildComparisonResult compare(
+      PublishedWheelRebuilder.RebuiltWheel buildOutput,
+      Path rebuiltFile,
       PublishedAndRebuiltWheels wheels,
-      boolean proves)
+      boolean checksMachineCode)
       throws IOException {
     // A hermetic release has the normalized name, whatever its backend called the wheel.
-    PublishedWheelRebuilder.RebuiltWheel result =
-        WheelName.tryParse(built.fileName())
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        WheelName.tryParse(buildOutput.fileName())
             .map(name -> name.normalized().fileName())
             .filter(name ->
-                name.equals(hosted.name().fileName()) && built.digest().equals(hosted.digest()))
-            .map(built::withFileName)
-            .orElse(built);
-    boolean identical = result.digest().equals(hosted.digest());
-    boolean sameButTimes =
-        identical
-            || WheelEquivalenceCheck.isSameButForTimes(
-                hosted.file(), file, file.resolveSibling("clock.whl"));
-    WheelArchiveProperties made = sameButTimes ? hosted.facts() : WheelArchiveProperties.of(file);
+                name.equals(publishedWheel.name().fileName())
+                    && buildOutput.digest().equals(publishedWheel.digest()))
+            .map(buildOutput::withFileName)
+            .orElse(buildOutput);
+    boolean isIdentical = rebuiltWheel.digest().equals(publishedWheel.digest());
+    boolean isSameExceptTimestamps =
+        isIdentical
+            || WheelEquivalenceCheck.isIdenticalExceptForTimestamps(
+                publishedWheel.file(), rebuiltFile, rebuiltFile.resolveSibling("clock.whl"));
+    WheelArchiveProperties rebuiltProperties =
+        isSameExceptTimestamps
+            ? publishedWheel.properties()
+            : WheelArchiveProperties.read(rebuiltFile);
     // Equal bytes excuse no clash: the wheel chooses its recipe, and that may sort the members.
-    List<VerificationFinding> members =
-        identical
-            ? ArchiveMemberFindingFactory.sharedDestinations(wheels.published)
-            : RebuildFindingFactory.of(
+    List<VerificationFinding> findings =
+        isIdentical
+            ? ArchiveMemberFindingFactory.findInstallPathCollisions(wheels.published)
+            : RebuildFindingFactory.createFindings(
                 wheels,
-                hosted.facts(),
-                made,
-                new ArchiveComparer().compare(hosted.file(), file).differences());
-    if (proves) {
+                publishedWheel.properties(),
+                rebuiltProperties,
+                new ArchiveComparer().compare(publishedWheel.file(), rebuiltFile).differences());
+    if (checksMachineCode) {
       List<String> libraries =
-          members.stream()
-              .filter(VerificationFinding::isBundled)
-              .map(VerificationFinding::member)
+          findings.stream()
+              .filter(VerificationFinding::isBundledLibrary)
+              .map(VerificationFinding::path)
               .toList();
-      members =
-          members.stream()
-              .map(one -> wheels.prove(one, libraries))
+      findings =
+          findings.stream()
+              .map(finding -> wheels.compareMachineCode(finding, libraries))
               .sorted(VerificationFinding.WORST_FIRST)
               .toList();
     }
-    String hostedName = hosted.name().fileName();
-    boolean sameName = result.fileName().equals(hostedName);
-    List<VerificationFinding> likeness = RebuildComparisonResult.likeness(members);
-    ByteForByteMatchStatus archive =
-        !sameName || !sameButTimes
+    String publishedName = publishedWheel.name().fileName();
+    boolean hasSameName = rebuiltWheel.fileName().equals(publishedName);
+    List<VerificationFinding> rankingFindings =
+        RebuildComparisonResult.findingsForRanking(findings);
+    ByteForByteMatchStatus byteMatchStatus =
+        !hasSameName || !isSameExceptTimestamps
             ? ByteForByteMatchStatus.NO
-            : identical ? ByteForByteMatchStatus.YES : ByteForByteMatchStatus.EXCEPT_FOR_TIMES;
-    RebuildSimilarityLevel grade =
-        switch (archive) {
+            : isIdentical ? ByteForByteMatchStatus.YES : ByteForByteMatchStatus.EXCEPT_FOR_TIMES;
+    RebuildSimilarityLevel similarity =
+        switch (byteMatchStatus) {
           case YES -> RebuildSimilarityLevel.IDENTICAL;
           case EXCEPT_FOR_TIMES -> RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK;
-          case NO -> grade(likeness);
+          case NO -> classifySimilarity(rankingFindings);
         };
     List<MismatchOrFailureCause> causes =
-        new RebuildMismatchCauseFinder(hosted.facts(), made, sdist, wheels)
-            .of(grade, likeness, hostedName, result.fileName());
-    boolean withAnyTools =
-        members.stream()
-            .anyMatch(member ->
-                member.concern() == FindingCategory.NOT_IN_SDIST
-                    || member.concern() == FindingCategory.ENTRY_POINTS
-                    || (member.concern() == FindingCategory.OTHER_CODE
-                        && sdist.has(made.sha256(member.member()))));
+        new RebuildMismatchCauseFinder(
+                publishedWheel.properties(), rebuiltProperties, sdist, wheels)
+            .findCauses(similarity, rankingFindings, publishedName, rebuiltWheel.fileName());
+    boolean differsWithAnyTools =
+        findings.stream()
+            .anyMatch(finding ->
+                finding.category() == FindingCategory.NOT_IN_SDIST
+                    || finding.category() == FindingCategory.ENTRY_POINTS
+                    || (finding.category() == FindingCategory.OTHER_CODE
+                        && sdist.containsHash(rebuiltProperties.sha256(finding.path()))));
     return new RebuildComparisonResult(
-        grade, archive, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
+        similarity,
+        byteMatchStatus,
+        findings,
+        causes,
+        rebuiltWheel,
+        hasSameName,
+        rebuiltProperties.hasMachineCode(),
+        differsWithAnyTools);
   }
 
-  private static RebuildSimilarityLevel grade(List<VerificationFinding> members) {
-    Set<FindingCategory> concerns =
-        members.stream().map(VerificationFinding::concern).collect(Collectors.toSet());
+  private static RebuildSimilarityLevel classifySimilarity(List<VerificationFinding> findings) {
+    Set<FindingCategory> categories =
+        findings.stream().map(VerificationFinding::category).collect(Collectors.toSet());
     if (Set.of(FindingCategory.RECORD, FindingCategory.ARCHIVE, FindingCategory.COMPRESSED)
-        .containsAll(concerns)) {
+        .containsAll(categories)) {
       return RebuildSimilarityLevel.SAME_CONTENT;
     }
-    if (concerns.contains(FindingCategory.NOT_IN_SDIST)) {
+    if (categories.contains(FindingCategory.NOT_IN_SDIST)) {
       return RebuildSimilarityLevel.NOT_FROM_SDIST;
     }
-    if (concerns.contains(FindingCategory.ENTRY_POINTS)
-        || concerns.contains(FindingCategory.REQUIREMENTS)) {
+    if (categories.contains(FindingCategory.ENTRY_POINTS)
+        || categories.contains(FindingCategory.REQUIREMENTS)) {
       return RebuildSimilarityLevel.DIFFERENT;
     }
-    List<VerificationFinding> installed =
-        members.stream().filter(member -> member.isInstalled() && !member.isNote()).toList();
-    if (installed.isEmpty()) {
-      return concerns.stream().anyMatch(FindingCategory::isGrave)
+    List<VerificationFinding> installedFileFindings =
+        findings.stream()
+            .filter(finding -> finding.isFileOutsideDistInfo() && !finding.isNote())
+            .toList();
+    if (installedFileFindings.isEmpty()) {
+      return categories.stream().anyMatch(FindingCategory::isSevere)
           ? RebuildSimilarityLevel.DIFFERENT
           : RebuildSimilarityLevel.METADATA_ONLY;
     }
-    return installed.size() <= MOST_NAMED
-            && installed.stream()
-                .allMatch(member ->
-                    member.published()
-                        && member.expected()
-                        && !WheelArchiveProperties.hasLibraryName(member.member()))
+    return installedFileFindings.size() <= MAX_FILES_FOR_NEAR_MATCH
+            && installedFileFindings.stream()
+                .allMatch(finding ->
+                    finding.existsInPublished()
+                        && finding.existsInReference()
+                        && !WheelArchiveProperties.hasLibraryName(finding.path()))
         ? RebuildSimilarityLevel.SOURCE_ONLY_DIFFERS_IN
         : RebuildSimilarityLevel.DIFFERENT;
   }

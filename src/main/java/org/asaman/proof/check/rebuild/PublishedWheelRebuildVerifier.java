@@ -31,166 +31,191 @@ import org.asaman.proof.tree.SdistFileTree;
 /// Rebuilds published wheels: it fetches the files, has a [RebuildRecipeFinder] find the nearest
 /// build, and ends with a [ClosestRebuildVerifier].
 ///
-/// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
-/// @param machineCode whether to prove machine code with the publisher's compiler
+/// @param maxAttempts how many recipes are tried for one wheel; with none it is only looked for
+/// @param checksMachineCode whether to prove machine code with the publisher's compiler
 public record PublishedWheelRebuildVerifier(
-    DiskCacheStore store,
-    PublishedDistributionFetcher hostedWheels,
-    RebuildInterpreterSelector pythons,
-    int mostTries,
-    boolean machineCode,
+    DiskCacheStore cache,
+    PublishedDistributionFetcher fetcher,
+    RebuildInterpreterSelector interpreters,
+    int maxAttempts,
+    boolean checksMachineCode,
     ProgressListener listener) {
 
   /// Says of a wheel only what the index knows.
   public PublishedWheelRebuildVerifier withoutBuilds() {
-    return new PublishedWheelRebuildVerifier(store, hostedWheels, pythons, 0, false, listener);
+    return new PublishedWheelRebuildVerifier(cache, fetcher, interpreters, 0, false, listener);
   }
 
   /// Rebuilds one wheel and compares it.
   ///
-  /// @param unexplained the files that the comparison without a build could not explain
+  /// @param unexplainedPaths the files that the comparison without a build could not explain
   public WheelVerificationResult reproduce(
-      WheelToVerify original, PerReleaseRebuildCache siblings, Set<String> unexplained)
+      WheelToVerify wheelToVerify,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths)
       throws InterruptedException {
-    return reproduce(original, siblings, unexplained, Optional.empty());
+    return reproduce(wheelToVerify, releaseCache, unexplainedPaths, Optional.empty());
   }
 
   /// The same with a commit in the place of the sdist. No recipe can name that.
-  public WheelVerificationResult reproduce(WheelToVerify original, SourcePackage commit)
+  public WheelVerificationResult reproduce(WheelToVerify wheelToVerify, SourcePackage commit)
       throws InterruptedException {
     WheelVerificationResult result =
-        reproduce(original, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
-    return result.with(result.attempt().withoutRecipe());
+        reproduce(wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
+    return result.withLocalRebuild(result.localRebuild().withoutRecipe());
   }
 
   private WheelVerificationResult reproduce(
-      WheelToVerify original,
-      PerReleaseRebuildCache siblings,
-      Set<String> unexplained,
+      WheelToVerify wheelToVerify,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths,
       Optional<SourcePackage> commit)
       throws InterruptedException {
-    RebuildResultCollector state = new RebuildResultCollector(original, hostedWheels);
+    RebuildResultCollector resultCollector = new RebuildResultCollector(wheelToVerify, fetcher);
     try {
-      return rebuild(state, siblings, unexplained, commit);
+      return rebuild(resultCollector, releaseCache, unexplainedPaths, commit);
     } catch (AsamanException e) {
-      return state.failed(e.problem());
+      return resultCollector.createFailureResult(e.problem());
     } catch (OutOfMemoryError _) {
-      return state.failed(Problem.tooLarge(original.release().displayName()));
+      return resultCollector.createFailureResult(
+          Problem.tooLarge(wheelToVerify.release().displayName()));
     }
   }
 
   private WheelVerificationResult rebuild(
-      RebuildResultCollector state,
-      PerReleaseRebuildCache siblings,
-      Set<String> unexplained,
+      RebuildResultCollector resultCollector,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths,
       Optional<SourcePackage> commit)
       throws InterruptedException {
-    WheelToVerify original = state.original;
-    PublishedDistributionFetcher.Files files = hostedWheels.find(original);
+    WheelToVerify wheelToVerify = resultCollector.wheelToVerify;
+    PublishedDistributionFetcher.WheelAndSdist files = fetcher.findWheelAndSdist(wheelToVerify);
 
-    state.uploaded = files.wheel().flatMap(DistributionFile::uploadTime);
-    if (mostTries == 0) {
-      return state.notCompared(MismatchOrFailureCause.NOT_REBUILT, false, List.of());
+    resultCollector.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
+    if (maxAttempts == 0) {
+      return resultCollector.createNotComparedResult(
+          MismatchOrFailureCause.NOT_REBUILT, false, List.of());
     }
-    SourcePackage source = commit.orElseGet(() -> fetchSdist(original, files));
-    SdistFileListing listing =
-        siblings.listings.computeIfAbsent(
+    SourcePackage source = commit.orElseGet(() -> fetchSdist(wheelToVerify, files));
+    SdistFileListing sdistListing =
+        releaseCache.sdistListings.computeIfAbsent(
             source.sdist().digest(),
-            digest -> SdistFileListing.read(source.sdist().fileName(), digest, store));
-    SdistPathsByHash sdist = SdistPathsByHash.of(listing);
-    List<SdistFileTree> opened = new ArrayList<>();
-    Path folder = store.createTempFolder("hosted");
+            digest -> SdistFileListing.read(source.sdist().fileName(), digest, cache));
+    SdistPathsByHash sdist = SdistPathsByHash.of(sdistListing);
+    List<SdistFileTree> openSdists = new ArrayList<>();
+    Path tempDirectory = cache.createTempFolder("hosted");
     try {
-      Optional<InspectedPublishedWheel> hosted = fetchHostedWheel(original, files, folder);
-      state.asked =
-          original instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
+      Optional<InspectedPublishedWheel> publishedWheel =
+          fetchPublishedWheel(wheelToVerify, files, tempDirectory);
+      resultCollector.inspectedWheel =
+          wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
               ? Optional.of(
-                  InspectedPublishedWheel.of(
-                      store.putFile(path), name, folder.resolve("given"), store))
-              : hosted;
-      InspectedPublishedWheel model = hosted.or(() -> state.asked).orElseThrow();
+                  InspectedPublishedWheel.inspect(
+                      cache.putFile(path), name, tempDirectory.resolve("given"), cache))
+              : publishedWheel;
+      InspectedPublishedWheel referenceWheel =
+          publishedWheel.or(() -> resultCollector.inspectedWheel).orElseThrow();
       Lazy<StaticallyAnalyzedProject> project =
           new Lazy<>(() -> {
-            opened.add(openSdist(source));
-            return StaticallyAnalyzedProject.read(
+            openSdists.add(openSdist(source));
+            return StaticallyAnalyzedProject.analyze(
                 commit.isPresent()
-                    ? PathMappedFileTree.below(
-                        opened.getLast(), ArchiveMemberPaths.asFolder(source.config().directory()))
-                    : opened.getLast(),
-                original.release());
+                    ? PathMappedFileTree.ofSubdirectory(
+                        openSdists.getLast(),
+                        ArchiveMemberPaths.toDirectoryPath(source.config().directory()))
+                    : openSdists.getLast(),
+                wheelToVerify.release());
           });
-      WheelRebuildContext task =
+      WheelRebuildContext context =
           new WheelRebuildContext(
               files,
               source,
-              listing,
+              sdistListing,
               new RustCrateCutoffDateSelector(
                   source.cargo(),
-                  pythons.any().requestedCutoff().or(() -> state.uploaded).or(state::lockedTime)),
-              new PublishedToRebuiltWheelComparer(store, model, sdist, project));
-      RebuildRecipeFinder search =
+                  interpreters
+                      .preferredRebuilder()
+                      .requestedCutoff()
+                      .or(() -> resultCollector.uploadTime)
+                      .or(resultCollector::lockedTime)),
+              new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
+      RebuildRecipeFinder recipeFinder =
           new RebuildRecipeFinder(
-              task, state, siblings, unexplained, pythons, mostTries, machineCode, listener);
-      RebuildRecipeWithResult result =
-          original instanceof WheelToVerify.ByRecipe byRecipe
-              ? search.exact(byRecipe)
-              : search.search();
-      WheelVerificationResult found =
-          new ClosestRebuildVerifier(task, state, pythons, machineCode, listener)
-              .of(hosted, state.asked.orElseThrow(), result);
-      return accountForOlderPython(state, result, found);
+              context,
+              resultCollector,
+              releaseCache,
+              unexplainedPaths,
+              interpreters,
+              maxAttempts,
+              checksMachineCode,
+              listener);
+      RebuildRecipeWithResult closestRebuild =
+          wheelToVerify instanceof WheelToVerify.ByRecipe byRecipe
+              ? recipeFinder.buildFromRecipe(byRecipe)
+              : recipeFinder.findClosestRebuild();
+      WheelVerificationResult verificationResult =
+          new ClosestRebuildVerifier(
+                  context, resultCollector, interpreters, checksMachineCode, listener)
+              .verify(publishedWheel, resultCollector.inspectedWheel.orElseThrow(), closestRebuild);
+      return accountForOlderPython(resultCollector, closestRebuild, verificationResult);
     } finally {
-      opened.forEach(SdistFileTree::close);
-      store.deleteTempFolder(folder);
+      openSdists.forEach(SdistFileTree::close);
+      cache.deleteTempFolder(tempDirectory);
     }
   }
 
   private SourcePackage fetchSdist(
-      WheelToVerify original, PublishedDistributionFetcher.Files files) {
-    ProjectName project = original.release().name();
-    return pythons
-        .any()
+      WheelToVerify wheelToVerify, PublishedDistributionFetcher.WheelAndSdist files) {
+    ProjectName project = wheelToVerify.release().name();
+    return interpreters
+        .preferredRebuilder()
         .fetchSdist(
             new SdistFetchRequest.BuildTool(
                 new Release(
-                    project, files.sdist().version(project).orElse(original.release().version())),
+                    project,
+                    files.sdist().version(project).orElse(wheelToVerify.release().version())),
                 List.of(),
                 ProjectConfig.NONE,
                 Optional.of(files.sdist())));
   }
 
-  private Optional<InspectedPublishedWheel> fetchHostedWheel(
-      WheelToVerify original, PublishedDistributionFetcher.Files files, Path folder) {
+  private Optional<InspectedPublishedWheel> fetchPublishedWheel(
+      WheelToVerify wheelToVerify,
+      PublishedDistributionFetcher.WheelAndSdist files,
+      Path tempDirectory) {
     return files
         .wheel()
         .map(wheel ->
-            InspectedPublishedWheel.of(
-                hostedWheels.fetch(original.release().name(), wheel),
+            InspectedPublishedWheel.inspect(
+                fetcher.download(wheelToVerify.release().name(), wheel),
                 WheelName.parse(wheel.filename()),
-                folder.resolve("hosted"),
-                store));
+                tempDirectory.resolve("hosted"),
+                cache));
   }
 
   private SdistFileTree openSdist(SourcePackage source) {
     return SdistFileTree.read(
-        source.sdist().fileName(), store.verifiedPath(source.sdist().digest()), store);
+        source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
   }
 
   /// Reports the wheel as not compared if its build tools need an older Python, and other tools may
   /// have caused the difference.
   private static WheelVerificationResult accountForOlderPython(
-      RebuildResultCollector state, RebuildRecipeWithResult result, WheelVerificationResult found) {
-    boolean unproven =
-        state.published
-            && found.result() == WheelMatchLevel.DIFFERS
-            && !result.judged().differsWithAnyTools();
-    return state.olderPython.isPresent() && unproven
-        ? state.notCompared(
+      RebuildResultCollector resultCollector,
+      RebuildRecipeWithResult closestRebuild,
+      WheelVerificationResult verificationResult) {
+    boolean mayDifferDueToTools =
+        resultCollector.matchesIndex
+            && verificationResult.matchLevel() == WheelMatchLevel.DIFFERS
+            && !closestRebuild.comparison().differsWithAnyTools();
+    return resultCollector.suggestedOlderPython.isPresent() && mayDifferDueToTools
+        ? resultCollector.createNotComparedResult(
             MismatchOrFailureCause.OLD_PYTHON,
             false,
             List.of(
                 "needs build tools that fail on a Python as new as yours; "
-                    + RebuildResultCollector.howToGet(state.olderPython.get())))
-        : found;
+                    + RebuildResultCollector.formatPythonInstallHint(
+                        resultCollector.suggestedOlderPython.get())))
+        : verificationResult;
   }
 }

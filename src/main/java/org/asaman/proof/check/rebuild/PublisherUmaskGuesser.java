@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings.SourceFiles;
+import org.asaman.proof.recipe.PublisherBuildSettings.SourceFileAttributes;
 
 /// What the permission bits in a wheel say about the publisher's umask and source files.
 record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdist) {
 
   /// The umask under which most modules were written.
-  String umask() {
-    return wheel.zipSystem() == 0 ? "000" : umask(wheel.usualMode());
+  String guessUmask() {
+    return wheel.zipSystem() == 0 ? "000" : umaskForMode(wheel.mostCommonModuleMode());
   }
 
-  private static String umask(int mode) {
+  private static String umaskForMode(int mode) {
     return switch (mode & 066) {
       case 064 -> "002";
       case 066 -> "000";
@@ -27,33 +27,37 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
 
   /// Whether copied files kept the write permissions of the sdist. Modules do not count: setuptools
   /// gives them the umask.
-  SourceFiles sourceFiles() {
-    Map<String, Integer> writable = writableByOthers();
+  SourceFileAttributes guessSourcePermissions() {
+    Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
     int votes = 0;
-    for (Map.Entry<String, Integer> file : wheel.modes().entrySet()) {
-      Integer packed = writable.get(wheel.sha256(file.getKey()));
-      if (packed != null && !file.getKey().endsWith(".py")) {
-        votes += packed.equals(file.getValue()) ? 1 : -1;
+    for (Map.Entry<String, Integer> file : wheel.modesByPath().entrySet()) {
+      Integer sdistMode = writableModes.get(wheel.sha256(file.getKey()));
+      if (sdistMode != null && !file.getKey().endsWith(".py")) {
+        votes += sdistMode.equals(file.getValue()) ? 1 : -1;
       }
     }
-    return votes > 0 && wheel.zipSystem() != 0 ? SourceFiles.AS_PACKED : SourceFiles.FILTERED;
+    return votes > 0 && wheel.zipSystem() != 0
+        ? SourceFileAttributes.AS_PACKED
+        : SourceFileAttributes.FILTERED;
   }
 
   /// The settings that could give the wheel's permissions. A umask that no file shows cannot.
-  List<PublisherBuildSettings> alternatives(PublisherBuildSettings imitation) {
-    boolean filterMatters = !writableByOthers().isEmpty();
+  List<PublisherBuildSettings> listAlternativeSettings(PublisherBuildSettings settings) {
+    boolean hasWritableFiles = !findGroupOrWorldWritableModes().isEmpty();
     return Stream.concat(
-            Stream.of(umask()), wheel.modes().values().stream().map(PublisherUmaskGuesser::umask))
+            Stream.of(guessUmask()),
+            wheel.modesByPath().values().stream().map(PublisherUmaskGuesser::umaskForMode))
         .distinct()
         .flatMap(umask ->
-            Stream.of(SourceFiles.values())
-                .filter(files -> filterMatters || files != SourceFiles.AS_PACKED)
-                .map(files -> imitation.withModes(umask, files)))
+            Stream.of(SourceFileAttributes.values())
+                .filter(sourcePermissions ->
+                    hasWritableFiles || sourcePermissions != SourceFileAttributes.AS_PACKED)
+                .map(sourcePermissions -> settings.withFileModes(umask, sourcePermissions)))
         .toList();
   }
 
   /// The permissions that unpacking may filter, by the SHA-256 of the file.
-  private Map<String, Integer> writableByOthers() {
+  private Map<String, Integer> findGroupOrWorldWritableModes() {
     Map<String, Integer> modes = new HashMap<>();
     for (SdistFileListing.Member file : sdist.files().values()) {
       file.mode()

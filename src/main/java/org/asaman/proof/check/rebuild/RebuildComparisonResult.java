@@ -16,84 +16,84 @@ import org.asaman.proof.model.WheelMatchLevel;
 
 /// How near one wheel that was made comes to the hosted one.
 ///
-/// @param sameName whether it has the hosted one's name
+/// @param hasSameName whether it has the hosted one's name
 /// @param differsWithAnyTools whether the published wheel adds a file or changes one that the build
 ///   only copies
 record RebuildComparisonResult(
-    RebuildSimilarityLevel grade,
-    ByteForByteMatchStatus archive,
-    List<VerificationFinding> members,
+    RebuildSimilarityLevel similarity,
+    ByteForByteMatchStatus byteMatchStatus,
+    List<VerificationFinding> findings,
     List<MismatchOrFailureCause> causes,
-    PublishedWheelRebuilder.RebuiltWheel made,
-    boolean sameName,
-    boolean madeMachineCode,
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+    boolean hasSameName,
+    boolean rebuiltHasMachineCode,
     boolean differsWithAnyTools) {
-  static final Comparator<RebuildComparisonResult> NEAREST_FIRST =
-      Comparator.comparing(RebuildComparisonResult::grade)
-          .thenComparing(judged -> !judged.sameName())
-          .thenComparingInt(judged -> judged.members().size())
-          .thenComparingInt(RebuildComparisonResult::lines);
+  static final Comparator<RebuildComparisonResult> CLOSEST_FIRST =
+      Comparator.comparing(RebuildComparisonResult::similarity)
+          .thenComparing(comparison -> !comparison.hasSameName())
+          .thenComparingInt(comparison -> comparison.findings().size())
+          .thenComparingInt(RebuildComparisonResult::countDiffLines);
 
-  WheelMatchLevel result() {
-    return WheelMatchLevel.ofRebuild(archive, members);
+  WheelMatchLevel matchLevel() {
+    return WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
   }
 
   /// The findings as the search for a recipe weighs them. Modes and folders show among the
   /// differences of the archive.
-  static List<VerificationFinding> likeness(List<VerificationFinding> findings) {
+  static List<VerificationFinding> findingsForRanking(List<VerificationFinding> findings) {
     return findings.stream()
-        .filter(one -> !one.rule().isAboutEntries())
-        .map(VerificationFinding::excused)
+        .filter(finding -> !finding.type().isAboutArchiveStructure())
+        .map(VerificationFinding::treatNoteAsHarmless)
         .toList();
   }
 
   /// How many lines differ, for what is alike in all else.
-  private int lines() {
-    return members.stream()
-        .flatMap(member -> member.differences().stream())
+  private int countDiffLines() {
+    return findings.stream()
+        .flatMap(finding -> finding.differences().stream())
         .mapToInt(difference -> 1 + difference.lines().size())
         .sum();
   }
 
   /// Whether machine code differs, which no recipe can mend, and beside it nothing of the source or
   /// the metadata but what repairing changes.
-  boolean machineCodeAlone() {
-    return members.stream()
-            .map(VerificationFinding::concern)
+  boolean differsOnlyInMachineCode() {
+    return findings.stream()
+            .map(VerificationFinding::category)
             .anyMatch(Set.of(FindingCategory.MACHINE_CODE, FindingCategory.COMPILED)::contains)
-        && likeness(members).stream()
-            .allMatch(member ->
-                switch (member.concern()) {
+        && findingsForRanking(findings).stream()
+            .allMatch(finding ->
+                switch (finding.category()) {
                   case MACHINE_CODE, COMPILED, GRAFTED, INERT, RECORD, ARCHIVE -> true;
-                  case METADATA -> member.member().matches(".*/(WHEEL|sboms/.*)");
+                  case METADATA -> finding.path().matches(".*/(WHEEL|sboms/.*)");
                   default -> false;
                 });
   }
 
   /// Whether the hosted wheel only has more files, of which the source has none and which no tool
   /// generates.
-  boolean onlyHasMore() {
-    return likeness(members).stream()
-        .allMatch(member ->
-            switch (member.concern()) {
+  boolean differsOnlyByExtraFiles() {
+    return findingsForRanking(findings).stream()
+        .allMatch(finding ->
+            switch (finding.category()) {
               case RECORD, ARCHIVE -> true;
               case NOT_IN_SDIST, INERT, METADATA ->
-                  member.isInstalled()
-                      && !member.expected()
-                      && !WheelArchiveProperties.hasLibraryName(member.member())
-                      && !RebuildMismatchCauseFinder.isVersionFile(member.member());
+                  finding.isFileOutsideDistInfo()
+                      && !finding.existsInReference()
+                      && !WheelArchiveProperties.hasLibraryName(finding.path())
+                      && !RebuildMismatchCauseFinder.isVersionFile(finding.path());
               default -> false;
             });
   }
 
   /// Whether the files differ only in the order or spelling of the same requirements.
   boolean onlyListsRequirementsDifferently() {
-    return likeness(members).stream()
-        .allMatch(member ->
-            switch (member.rule()) {
+    return findingsForRanking(findings).stream()
+        .allMatch(finding ->
+            switch (finding.type()) {
               case RECORD, ARCHIVE -> true;
               case METADATA ->
-                  member.differences().stream()
+                  finding.differences().stream()
                       .map(ArchiveDifference::place)
                       .toList()
                       .equals(List.of("field Requires-Dist"));
@@ -103,17 +103,17 @@ record RebuildComparisonResult(
 
   /// Whether another recipe cannot help: the wheels differ only in files that the source
   /// distribution does not explain, and that no other tool or Python would write.
-  boolean confirms(Set<String> unexplained) {
-    return sameName
+  boolean confirmsUnexplainedFiles(Set<String> unexplainedPaths) {
+    return hasSameName
         && differsWithAnyTools
-        && members.stream()
-            .filter(member -> member.differs())
-            .map(VerificationFinding::member)
-            .allMatch(path -> unexplained.contains(path) && !dependsOnTools(path));
+        && findings.stream()
+            .filter(finding -> finding.isMismatch())
+            .map(VerificationFinding::path)
+            .allMatch(path -> unexplainedPaths.contains(path) && !dependsOnTools(path));
   }
 
   private static boolean dependsOnTools(String path) {
-    return VerificationFinding.isInfo(path)
+    return VerificationFinding.isDistInfoPath(path)
         || WheelArchiveProperties.hasLibraryName(path)
         || RebuildMismatchCauseFinder.isVersionFile(path)
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
@@ -121,36 +121,38 @@ record RebuildComparisonResult(
 
   /// For a hermetic release, or a source that asks for no machine code: what only looks like a
   /// rebuild must not pass.
-  RebuildComparisonResult withProofRequired() {
-    return with(
-        members.stream()
-            .map(one ->
-                one.rule() == FindingType.OTHER_COMPILER
-                    ? one.as(FindingType.UNEXPECTED_MACHINE_CODE).naming(Optional.empty())
-                    : one)
+  RebuildComparisonResult rejectUnverifiedMachineCode() {
+    return withFindings(
+        findings.stream()
+            .map(finding ->
+                finding.type() == FindingType.OTHER_COMPILER
+                    ? finding
+                        .withType(FindingType.UNEXPECTED_MACHINE_CODE)
+                        .withHeadlineDetail(Optional.empty())
+                    : finding)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList(),
         List.of());
   }
 
-  RebuildComparisonResult with(
-      List<VerificationFinding> findings, List<MismatchOrFailureCause> more) {
+  RebuildComparisonResult withFindings(
+      List<VerificationFinding> newFindings, List<MismatchOrFailureCause> additionalCauses) {
     return new RebuildComparisonResult(
-        grade,
-        archive,
-        findings,
-        Stream.concat(causes.stream(), more.stream()).toList(),
-        made,
-        sameName,
-        madeMachineCode,
+        similarity,
+        byteMatchStatus,
+        newFindings,
+        Stream.concat(causes.stream(), additionalCauses.stream()).toList(),
+        rebuiltWheel,
+        hasSameName,
+        rebuiltHasMachineCode,
         differsWithAnyTools);
   }
 
-  RebuildComparisonResult plus(List<VerificationFinding> notes) {
+  RebuildComparisonResult withNotes(List<VerificationFinding> notes) {
     return notes.isEmpty()
         ? this
-        : with(
-            Stream.concat(members.stream(), notes.stream())
+        : withFindings(
+            Stream.concat(findings.stream(), notes.stream())
                 .sorted(VerificationFinding.WORST_FIRST)
                 .toList(),
             List.of());

@@ -19,124 +19,140 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.rules.ArchiveMemberFindingFactory;
 import org.asaman.proof.rules.FindingExcerptLoader;
 import org.asaman.proof.rules.HarmlessDifferenceRuleRegistry;
-import org.asaman.proof.same.WheelEquivalenceCheck.Aspect;
-import org.asaman.proof.same.WheelEquivalenceCheck.Mismatch;
+import org.asaman.proof.same.WheelEquivalenceCheck.InstallMismatch;
+import org.asaman.proof.same.WheelEquivalenceCheck.MismatchKind;
 
 /// Words what [WheelEquivalenceCheck] finds. Each mismatch makes the wheel differ, or is a note if
 /// a rule explains it. Only compiled machine code gets a result of its own.
 ///
-/// @param roots the folders of the sdist whose files a build installs
+/// @param sourceRoots the folders of the sdist whose files a build installs
 record RebuildFindingFactory(
     PublishedAndRebuiltWheels wheels,
-    WheelArchiveProperties hosted,
-    Set<String> roots,
-    Set<Mismatch> mismatches) {
+    WheelArchiveProperties publishedProperties,
+    Set<String> sourceRoots,
+    Set<InstallMismatch> mismatches) {
   /// Every difference, the worst first. `details` only describe them, and may be cut short.
-  static List<VerificationFinding> of(
+  static List<VerificationFinding> createFindings(
       PublishedAndRebuiltWheels wheels,
-      WheelArchiveProperties hosted,
-      WheelArchiveProperties made,
+      WheelArchiveProperties publishedProperties,
+      WheelArchiveProperties rebuiltProperties,
       List<ArchiveDifference> details) {
-    Map<String, List<ArchiveDifference>> byMember = new LinkedHashMap<>();
-    Set<Mismatch> mismatches = wheels.mismatches();
+    Map<String, List<ArchiveDifference>> differencesByMember = new LinkedHashMap<>();
+    Set<InstallMismatch> mismatches = wheels.findMismatches();
     mismatches.stream()
-        .filter(one -> one.aspect() == Aspect.CONTENT || one.aspect() == Aspect.LINK)
-        .forEach(one -> byMember.put(one.path(), new ArrayList<>()));
-    Map<String, String> paths = new HashMap<>();
-    Set<String> all = new TreeSet<>(hosted.files().keySet());
-    all.addAll(made.files().keySet());
-    for (String path : all) {
-      paths.put(DisplayTextSanitizer.escape(path), path);
-      if (!hosted.sha256(path).equals(made.sha256(path))) {
-        byMember.put(path, new ArrayList<>());
+        .filter(mismatch ->
+            mismatch.kind() == MismatchKind.CONTENT || mismatch.kind() == MismatchKind.LINK)
+        .forEach(mismatch -> differencesByMember.put(mismatch.path(), new ArrayList<>()));
+    Map<String, String> pathsByEscapedName = new HashMap<>();
+    Set<String> allPaths = new TreeSet<>(publishedProperties.sha256ByPath().keySet());
+    allPaths.addAll(rebuiltProperties.sha256ByPath().keySet());
+    for (String path : allPaths) {
+      pathsByEscapedName.put(DisplayTextSanitizer.escape(path), path);
+      if (!publishedProperties.sha256(path).equals(rebuiltProperties.sha256(path))) {
+        differencesByMember.put(path, new ArrayList<>());
       }
     }
     for (ArchiveDifference difference : details) {
-      String told = difference.member();
-      String outer = told.replaceFirst("!/.*", "");
-      String path = paths.getOrDefault(told, paths.getOrDefault(outer, outer));
-      byMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
+      String reportedName = difference.member();
+      String outerMember = reportedName.replaceFirst("!/.*", "");
+      String path =
+          pathsByEscapedName.getOrDefault(
+              reportedName, pathsByEscapedName.getOrDefault(outerMember, outerMember));
+      differencesByMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
     }
-    Set<String> roots =
-        made.files().entrySet().stream()
-            .flatMap(file -> wheels.sdist.roots(file.getValue(), installed(file.getKey())).stream())
+    Set<String> sourceRoots =
+        rebuiltProperties.sha256ByPath().entrySet().stream()
+            .flatMap(file ->
+                wheels
+                    .sdist
+                    .findSourceRoots(file.getValue(), stripDataPrefix(file.getKey()))
+                    .stream())
             .collect(Collectors.toSet());
-    RebuildFindingFactory findings = new RebuildFindingFactory(wheels, hosted, roots, mismatches);
-    List<VerificationFinding> found = new ArrayList<>();
-    byMember.forEach((path, differences) -> found.add(findings.finding(path, differences)));
-    found.addAll(findings.ofModesAndFolders(found));
-    found.addAll(ArchiveMemberFindingFactory.sharedDestinations(wheels.published));
-    found.sort(VerificationFinding.WORST_FIRST.thenComparing(VerificationFinding::member));
-    return FindingExcerptLoader.attach(found, wheels.published);
+    RebuildFindingFactory factory =
+        new RebuildFindingFactory(wheels, publishedProperties, sourceRoots, mismatches);
+    List<VerificationFinding> findings = new ArrayList<>();
+    differencesByMember.forEach(
+        (path, differences) -> findings.add(factory.createFinding(path, differences)));
+    findings.addAll(factory.createModeAndDirectoryFindings(findings));
+    findings.addAll(ArchiveMemberFindingFactory.findInstallPathCollisions(wheels.published));
+    findings.sort(VerificationFinding.WORST_FIRST.thenComparing(VerificationFinding::path));
+    return FindingExcerptLoader.attachExcerptsFromArchive(findings, wheels.published);
   }
 
   /// auditwheel changes the mode of compiled modules, and may leave its folder for libraries empty.
   /// Both belong to the result for that machine code.
-  private List<VerificationFinding> ofModesAndFolders(List<VerificationFinding> ofContent) {
-    Set<String> compiled =
-        ofContent.stream()
-            .filter(VerificationFinding::isMachineCode)
-            .map(VerificationFinding::member)
+  private List<VerificationFinding> createModeAndDirectoryFindings(
+      List<VerificationFinding> contentFindings) {
+    Set<String> nativeLibraries =
+        contentFindings.stream()
+            .filter(VerificationFinding::isUnprovenMachineCode)
+            .map(VerificationFinding::path)
             .filter(WheelArchiveProperties::hasLibraryName)
             .collect(Collectors.toSet());
-    Set<String> folders = wheels.published.emptyFolders();
-    List<VerificationFinding> found = new ArrayList<>();
-    for (Mismatch mismatch : mismatches) {
+    Set<String> emptyDirectories = wheels.published.emptyDirectories();
+    List<VerificationFinding> findings = new ArrayList<>();
+    for (InstallMismatch mismatch : mismatches) {
       String path = mismatch.path();
-      if (mismatch.aspect() == Aspect.EXECUTABLE_BIT && !compiled.contains(path)) {
-        found.add(
-            ArchiveMemberFindingFactory.executableBit(path, !wheels.rebuilt.isExecutable(path)));
-      } else if (mismatch.aspect() == Aspect.EMPTY_FOLDER
-          && (compiled.isEmpty() || !wheels.isForLibraries(path))) {
-        found.add(
-            ArchiveMemberFindingFactory.emptyFolder(
-                path, folders.contains(path), wheels::rebuildsFolder));
+      if (mismatch.kind() == MismatchKind.EXECUTABLE_BIT && !nativeLibraries.contains(path)) {
+        findings.add(
+            ArchiveMemberFindingFactory.createExecutableBitFinding(
+                path, !wheels.rebuilt.isExecutable(path)));
+      } else if (mismatch.kind() == MismatchKind.EMPTY_FOLDER
+          && (nativeLibraries.isEmpty() || !wheels.isBundledLibraryDirectory(path))) {
+        findings.add(
+            ArchiveMemberFindingFactory.createEmptyDirectoryFinding(
+                path, emptyDirectories.contains(path), wheels::rebuiltHasDirectory));
       }
     }
-    return found.stream().map(wheels::identify).toList();
+    return findings.stream().map(wheels::addFingerprint).toList();
   }
 
-  private VerificationFinding finding(String path, List<ArchiveDifference> differences) {
-    boolean published = wheels.published.has(path);
-    boolean rebuilt = wheels.rebuilt.has(path);
-    if (!mismatches.contains(new Mismatch(path, Aspect.CONTENT))
-        && !mismatches.contains(new Mismatch(path, Aspect.LINK))) {
-      return new VerificationFinding(sameMeaning(path), path, published, rebuilt, differences);
+  private VerificationFinding createFinding(String path, List<ArchiveDifference> differences) {
+    boolean isInPublished = wheels.published.hasFile(path);
+    boolean isInRebuilt = wheels.rebuilt.hasFile(path);
+    if (!mismatches.contains(new InstallMismatch(path, MismatchKind.CONTENT))
+        && !mismatches.contains(new InstallMismatch(path, MismatchKind.LINK))) {
+      return new VerificationFinding(
+          classifyEquivalentDifference(path), path, isInPublished, isInRebuilt, differences);
     }
-    Optional<HarmlessDifferenceRuleRegistry.Explanation> excuse =
-        wheels.differsInType(path) ? Optional.empty() : wheels.excuse(path);
+    Optional<HarmlessDifferenceRuleRegistry.RuleMatch> explanation =
+        wheels.differsInType(path) ? Optional.empty() : wheels.findHarmlessExplanation(path);
     FindingType rule =
-        excuse
-            .map(HarmlessDifferenceRuleRegistry.Explanation::rule)
-            .orElseGet(() -> unexcused(path, differences));
-    AddedLineFinder added = new AddedLineFinder(wheels, path);
-    Optional<FindingHeadlineDetail> fact =
+        explanation
+            .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
+            .orElseGet(() -> classifyUnexplainedDifference(path, differences));
+    AddedLineFinder addedLineFinder = new AddedLineFinder(wheels, path);
+    Optional<FindingHeadlineDetail> headlineDetail =
         switch (rule) {
           case ADDED_FILE ->
-              FileExecutionRisk.runsAtStart(path)
-                  ? added.first().map(FindingHeadlineDetail.AddedLine::new)
+              FileExecutionRisk.runsAtPythonStartup(path)
+                  ? addedLineFinder.findFirstAddedLine().map(FindingHeadlineDetail.AddedLine::new)
                   : Optional.empty();
           case CHANGED_FILE ->
-              added
-                  .first()
-                  .or(() -> VerificationFinding.added(differences))
+              addedLineFinder
+                  .findFirstAddedLine()
+                  .or(() -> VerificationFinding.findFirstAddedLine(differences))
                   .map(FindingHeadlineDetail.AddedLine::new);
           case MACHINE_CODE ->
-              wheels.unexplainedCode(path).stream()
+              wheels.findUnexplainedCapabilities(path).stream()
                   .findFirst()
-                  .map(FindingHeadlineDetail.Ability::new);
-          default -> excuse.map(one -> new FindingHeadlineDetail.ExplainedBy(one.name()));
+                  .map(FindingHeadlineDetail.NewCapability::new);
+          default ->
+              explanation.map(harmlessReason ->
+                  new FindingHeadlineDetail.ExplainingRule(harmlessReason.ruleName()));
         };
     VerificationFinding finding =
-        new VerificationFinding(rule, path, published, rebuilt, differences).naming(fact);
+        new VerificationFinding(rule, path, isInPublished, isInRebuilt, differences)
+            .withHeadlineDetail(headlineDetail);
     return rule == FindingType.OTHER_COMPILER
         ? finding
-        : wheels.identify(excuse.isPresent() || wheels.isInert(path) ? finding.asNote() : finding);
+        : wheels.addFingerprint(
+            explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asNote() : finding);
   }
 
   /// Names a difference that the comparison allows.
-  private FindingType sameMeaning(String path) {
-    return switch (wheels.infoName(path)) {
+  private FindingType classifyEquivalentDifference(String path) {
+    return switch (wheels.pathInDistInfo(path)) {
       case "" -> FindingType.ARCHIVE;
       case "METADATA" -> FindingType.METADATA;
       case "entry_points.txt" -> FindingType.ENTRY_POINTS_FORMAT;
@@ -146,49 +162,54 @@ record RebuildFindingFactory(
     };
   }
 
-  private FindingType unexcused(String path, List<ArchiveDifference> differences) {
+  private FindingType classifyUnexplainedDifference(
+      String path, List<ArchiveDifference> differences) {
     if (wheels.differsInType(path)) {
       return FindingType.FILE_TYPE;
     }
-    return switch (wheels.infoName(path)) {
+    return switch (wheels.pathInDistInfo(path)) {
       case "METADATA" -> FindingType.REQUIREMENTS;
       case "entry_points.txt" -> FindingType.ENTRY_POINTS;
       case "RECORD" -> FindingType.FOREIGN_RECORD;
-      default -> ofFile(path, differences);
+      default -> classifyFileDifference(path, differences);
     };
   }
 
-  private FindingType ofFile(String path, List<ArchiveDifference> differences) {
-    if (!wheels.published.has(path)) {
+  private FindingType classifyFileDifference(String path, List<ArchiveDifference> differences) {
+    if (!wheels.published.hasFile(path)) {
       return FindingType.MISSING_CONTENT;
     }
 
-    if (isInSdist(path) && !FileExecutionRisk.runsAtStart(path)) {
+    if (isInSdist(path) && !FileExecutionRisk.runsAtPythonStartup(path)) {
       return FindingType.SOURCE_FILE;
     }
-    if (!wheels.rebuilt.has(path)) {
+    if (!wheels.rebuilt.hasFile(path)) {
       return BundledLibrary.fromPath(path).isPresent()
           ? FindingType.BUNDLED_LIBRARY
           : FindingType.ADDED_FILE;
     }
-    if (hosted.machineCode().contains(path)
-        || differences.stream().anyMatch(one -> one.kind() == ArchiveDifference.Kind.ELF)) {
+    if (publishedProperties.machineCodePaths().contains(path)
+        || differences.stream()
+            .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.ELF)) {
       return FindingType.MACHINE_CODE;
     }
-    boolean onlyLess =
-        VerificationFinding.added(differences).isEmpty()
-            && !VerificationFinding.lines(differences).isEmpty()
-            && new AddedLineFinder(wheels, path).none();
-    return onlyLess ? FindingType.MISSING_CONTENT : FindingType.CHANGED_FILE;
+    boolean hasOnlyRemovedLines =
+        VerificationFinding.findFirstAddedLine(differences).isEmpty()
+            && !VerificationFinding.toDiffLines(differences).isEmpty()
+            && new AddedLineFinder(wheels, path).hasNoAddedLines();
+    return hasOnlyRemovedLines ? FindingType.MISSING_CONTENT : FindingType.CHANGED_FILE;
   }
 
   /// The same content elsewhere in the sdist proves nothing: it may be a test's data.
   private boolean isInSdist(String path) {
-    return wheels.sdist.roots(hosted.sha256(path), installed(path)).stream()
-        .anyMatch(roots::contains);
+    return wheels
+        .sdist
+        .findSourceRoots(publishedProperties.sha256(path), stripDataPrefix(path))
+        .stream()
+        .anyMatch(sourceRoots::contains);
   }
 
-  private static String installed(String path) {
+  private static String stripDataPrefix(String path) {
     return path.replaceFirst("^[^/]+\\.data/[^/]+/", "");
   }
 }

@@ -12,45 +12,45 @@ import org.asaman.proof.model.VerificationFinding;
 
 /// Names why a wheel that was made is not the hosted one.
 record RebuildMismatchCauseFinder(
-    WheelArchiveProperties hosted,
-    WheelArchiveProperties made,
+    WheelArchiveProperties publishedProperties,
+    WheelArchiveProperties rebuiltProperties,
     SdistPathsByHash sdist,
     PublishedAndRebuiltWheels wheels) {
-  private static final Pattern VERSION_FILE =
+  private static final Pattern VERSION_FILE_PATTERN =
       Pattern.compile(
           "(^|/)_*(version|git_|scm_|build_info|release)[^/]*\\.(py|pyi|txt|json)$",
           Pattern.CASE_INSENSITIVE);
 
   /// The causes of a grade, the most telling first.
-  List<MismatchOrFailureCause> of(
-      RebuildSimilarityLevel grade,
-      List<VerificationFinding> members,
-      String hostedName,
-      String madeName) {
-    if (grade == RebuildSimilarityLevel.IDENTICAL) {
+  List<MismatchOrFailureCause> findCauses(
+      RebuildSimilarityLevel similarity,
+      List<VerificationFinding> findings,
+      String publishedName,
+      String rebuiltName) {
+    if (similarity == RebuildSimilarityLevel.IDENTICAL) {
       return List.of();
     }
-    if (grade == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
+    if (similarity == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
       return List.of(MismatchOrFailureCause.CLOCK);
     }
     Set<MismatchOrFailureCause> causes = EnumSet.noneOf(MismatchOrFailureCause.class);
-    if (onlyLineEndings(members)) {
+    if (differsOnlyInLineEndings(findings)) {
       causes.add(MismatchOrFailureCause.LINE_ENDINGS);
     } else {
-      if (made.hasMachineCode() != hosted.hasMachineCode()) {
+      if (rebuiltProperties.hasMachineCode() != publishedProperties.hasMachineCode()) {
         causes.add(MismatchOrFailureCause.EXTENSION_MODULES);
       }
-      members.forEach(member -> content(member, causes));
+      findings.forEach(finding -> addContentCause(finding, causes));
     }
-    members.stream()
-        .filter(member -> member.concern() == FindingCategory.ARCHIVE)
-        .flatMap(member -> member.differences().stream())
-        .forEach(difference -> archive(difference.place(), causes));
-    if (isRepaired(hostedName) && !isRepaired(madeName)) {
+    findings.stream()
+        .filter(finding -> finding.category() == FindingCategory.ARCHIVE)
+        .flatMap(finding -> finding.differences().stream())
+        .forEach(difference -> addArchiveCause(difference.place(), causes));
+    if (hasAuditwheelPlatformTag(publishedName) && !hasAuditwheelPlatformTag(rebuiltName)) {
       causes.removeAll(Set.of(MismatchOrFailureCause.ORDER, MismatchOrFailureCause.ARCHIVE));
       causes.add(MismatchOrFailureCause.REPAIRED);
     }
-    if (!hostedName.equals(madeName) && grade == RebuildSimilarityLevel.SAME_CONTENT) {
+    if (!publishedName.equals(rebuiltName) && similarity == RebuildSimilarityLevel.SAME_CONTENT) {
       causes.add(MismatchOrFailureCause.EDITED);
     }
     if (causes.isEmpty()) {
@@ -59,38 +59,38 @@ record RebuildMismatchCauseFinder(
     return List.copyOf(causes);
   }
 
-  private boolean onlyLineEndings(List<VerificationFinding> members) {
-    List<String> differing =
-        members.stream()
-            .filter(member -> member.concern().compareTo(FindingCategory.RECORD) < 0)
-            .map(VerificationFinding::member)
+  private boolean differsOnlyInLineEndings(List<VerificationFinding> findings) {
+    List<String> differingPaths =
+        findings.stream()
+            .filter(finding -> finding.category().compareTo(FindingCategory.RECORD) < 0)
+            .map(VerificationFinding::path)
             .toList();
-    return !differing.isEmpty() && differing.stream().allMatch(wheels::sameLines);
+    return !differingPaths.isEmpty() && differingPaths.stream().allMatch(wheels::hasSameLines);
   }
 
-  private void content(VerificationFinding difference, Set<MismatchOrFailureCause> causes) {
-    String member = difference.member();
-    if (difference.rule() == FindingType.UNUSED_FILE) {
+  private void addContentCause(VerificationFinding finding, Set<MismatchOrFailureCause> causes) {
+    String member = finding.path();
+    if (finding.type() == FindingType.UNUSED_FILE) {
       causes.add(MismatchOrFailureCause.CHECKOUT);
       return;
     }
-    if (difference.rule() == FindingType.LINE_ENDS || difference.rule() == FindingType.TEMPLATE) {
+    if (finding.type() == FindingType.LINE_ENDS || finding.type() == FindingType.TEMPLATE) {
       causes.add(
-          difference.rule() == FindingType.LINE_ENDS
+          finding.type() == FindingType.LINE_ENDS
               ? MismatchOrFailureCause.LINE_ENDINGS
               : isVersionFile(member)
                   ? MismatchOrFailureCause.VERSION_FILE
                   : MismatchOrFailureCause.GENERATED);
       return;
     }
-    switch (difference.concern()) {
+    switch (finding.category()) {
       case COMPRESSED -> causes.add(MismatchOrFailureCause.COMPRESSED);
-      case NOT_IN_SDIST, LESS, MORE_FILES -> causes.add(presence(member));
+      case NOT_IN_SDIST, LESS, MORE_FILES -> causes.add(classifyAddedOrMissingFile(member));
       case OTHER_CODE ->
           causes.add(
               isVersionFile(member)
                   ? MismatchOrFailureCause.VERSION_FILE
-                  : sdist.has(made.sha256(member))
+                  : sdist.containsHash(rebuiltProperties.sha256(member))
                       ? MismatchOrFailureCause.CHECKOUT
                       : MismatchOrFailureCause.GENERATED);
       case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(MismatchOrFailureCause.COMPILER);
@@ -100,14 +100,14 @@ record RebuildMismatchCauseFinder(
           causes.add(
               member.contains("/sboms/")
                   ? MismatchOrFailureCause.SBOM
-                  : member.endsWith("/WHEEL") && isTagsOnly(difference)
+                  : member.endsWith("/WHEEL") && differsOnlyInTags(finding)
                       ? MismatchOrFailureCause.REPAIRED
                       : MismatchOrFailureCause.TOOLS);
       case RECORD, ARCHIVE -> {}
     }
   }
 
-  private MismatchOrFailureCause presence(String member) {
+  private MismatchOrFailureCause classifyAddedOrMissingFile(String member) {
     return isVersionFile(member)
         ? MismatchOrFailureCause.VERSION_FILE
         : WheelArchiveProperties.hasLibraryName(member)
@@ -116,21 +116,21 @@ record RebuildMismatchCauseFinder(
   }
 
   static boolean isVersionFile(String member) {
-    return VERSION_FILE.matcher(member).find();
+    return VERSION_FILE_PATTERN.matcher(member).find();
   }
 
-  private static boolean isTagsOnly(VerificationFinding member) {
-    return member.differences().stream()
+  private static boolean differsOnlyInTags(VerificationFinding finding) {
+    return finding.differences().stream()
         .map(ArchiveDifference::place)
         .allMatch("field Tag"::equals);
   }
 
-  private static boolean isRepaired(String wheel) {
-    return wheel.matches(".*-[^-]*(many|musl)linux[^-]*\\.whl");
+  private static boolean hasAuditwheelPlatformTag(String wheelFileName) {
+    return wheelFileName.matches(".*-[^-]*(many|musl)linux[^-]*\\.whl");
   }
 
-  private static void archive(String place, Set<MismatchOrFailureCause> causes) {
-    switch (place) {
+  private static void addArchiveCause(String location, Set<MismatchOrFailureCause> causes) {
+    switch (location) {
       case "times" -> causes.add(MismatchOrFailureCause.CLOCK);
       case "modes" -> causes.add(MismatchOrFailureCause.MODES);
       case "order" -> causes.add(MismatchOrFailureCause.ORDER);

@@ -29,7 +29,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.Guess;
+import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.RecipeGuess;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.recipe.HermeticRebuildSettings;
 import org.asaman.proof.recipe.PublisherBuildSettings;
@@ -39,356 +39,406 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// Tries recipes, each nearer to the wheel than the one before, until the bytes are equal or the
 /// tries are spent.
 ///
-/// @param unexplained the files that the comparison without a build could not explain
+/// @param unexplainedPaths the files that the comparison without a build could not explain
 record RebuildRecipeFinder(
-    WheelRebuildContext task,
-    RebuildResultCollector state,
-    PerReleaseRebuildCache siblings,
-    Set<String> unexplained,
-    RebuildInterpreterSelector pythons,
-    int mostTries,
-    boolean machineCode,
+    WheelRebuildContext context,
+    RebuildResultCollector resultCollector,
+    PerReleaseRebuildCache releaseCache,
+    Set<String> unexplainedPaths,
+    RebuildInterpreterSelector interpreters,
+    int maxAttempts,
+    boolean checksMachineCode,
     ProgressListener listener) {
   /// After so many tries that came no nearer none will.
-  private static final int MOST_IN_VAIN = 12;
+  private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 12;
 
   /// Builds as a given recipe says.
-  RebuildRecipeWithResult exact(WheelToVerify.ByRecipe byRecipe) throws InterruptedException {
-    RebuildRecipe recipe = byRecipe.recipe();
-    state.tries = 1;
-    listener.onEvent(new ProgressEvent.Phase(byRecipe.release().displayName(), "recipe"));
+  RebuildRecipeWithResult buildFromRecipe(WheelToVerify.ByRecipe request)
+      throws InterruptedException {
+    RebuildRecipe recipe = request.recipe();
+    resultCollector.attemptCount = 1;
+    listener.onEvent(new ProgressEvent.Phase(request.release().displayName(), "recipe"));
     if (recipe.hermetic().isPresent()) {
       return new RebuildRecipeWithResult(
-          recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
+          recipe,
+          context.comparer().compare(context.build(interpreters.preferredRebuilder(), request)),
+          List.of());
     }
-    PublishedWheelRebuilder builds =
-        pythons
-            .of(recipe.pythonMinor())
+    PublishedWheelRebuilder rebuilder =
+        interpreters
+            .findRebuilder(recipe.pythonMinorVersion())
             .orElseThrow(() ->
-                RebuildInterpreterSelector.missing(
-                    "Python " + recipe.pythonMinor(),
-                    "is what " + byRecipe.file() + " builds with, and is not here",
+                RebuildInterpreterSelector.missingInterpreterError(
+                    "Python " + recipe.pythonMinorVersion(),
+                    "is what " + request.file() + " builds with, and is not here",
                     Hint.of("pass its path with --python")));
-    Optional<String> root = builds.rootfs().map(folder -> folder.digest().toString());
-    if (!recipe.root().equals(root)) {
-      String wanted =
+    Optional<String> rootfsDigest = rebuilder.rootfs().map(rootfs -> rootfs.digest().toString());
+    if (!recipe.root().equals(rootfsDigest)) {
+      String requiredRootfs =
           recipe
               .root()
               .map(digest -> "the root file system " + digest)
               .orElse("no root file system");
       Hint hint =
           recipe.root().isPresent() ? Hint.of("name it with --root") : Hint.of("leave --root out");
-      throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
+      throw AsamanException.badFile(request.file(), "builds in " + requiredRootfs, hint);
     }
     return new RebuildRecipeWithResult(
-        recipe, task.judge().judge(task.build(builds, byRecipe)), List.of());
+        recipe, context.comparer().compare(context.build(rebuilder, request)), List.of());
   }
 
-  RebuildRecipeWithResult search() throws InterruptedException {
-    InspectedPublishedWheel wheel = task.judge().hosted();
-    DistributionFile sdist = task.files().sdist();
+  RebuildRecipeWithResult findClosestRebuild() throws InterruptedException {
+    InspectedPublishedWheel wheel = context.comparer().publishedWheel();
+    DistributionFile sdist = context.publishedFiles().sdist();
 
     Optional<Long> canonicalTime =
         CanonicalWheel.findCanonicalTimestamp(
             wheel.file(), wheel.file().resolveSibling("canonical"));
-    NativeDependencyScanner hints =
-        new NativeDependencyScanner(task.source(), task.judge().store());
+    NativeDependencyScanner sourceScanner =
+        new NativeDependencyScanner(context.source(), context.comparer().cache());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.
     Optional<BuildLock> lock =
-        hints.readProjectLock().map(all -> HermeticBuildDetector.target(all, wheel.name()));
-    EstimatedWheelBuildDate date = buildDate(wheel, sdist, lock, canonicalTime);
-    state.buildDate = Optional.of(date);
+        sourceScanner
+            .readProjectLock()
+            .map(projectLock -> HermeticBuildDetector.selectTargetLock(projectLock, wheel.name()));
+    EstimatedWheelBuildDate date = estimateBuildDate(wheel, sdist, lock, canonicalTime);
+    resultCollector.buildDate = Optional.of(date);
     // The pins count whatever form the wheel has, as its uploader chooses that.
-    List<HermeticRebuildSettings> hermetic =
-        lock.map(found ->
-                HermeticBuildDetector.candidates(
-                    found, wheel.name(), wheel.facts().hasMachineCode(), canonicalTime))
+    List<HermeticRebuildSettings> hermeticSettings =
+        lock.map(targetLock ->
+                HermeticBuildDetector.findCandidateSettings(
+                    targetLock, wheel.name(), wheel.properties().hasMachineCode(), canonicalTime))
             .orElse(List.of());
-    if (!hermetic.isEmpty()) {
-      InstallerBuildSettings limits =
+    if (!hermeticSettings.isEmpty()) {
+      InstallerBuildSettings buildConstraints =
           lock.orElseThrow()
               .projectEntry()
               .installer()
               .filterByKind(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
-      return nearest(hermetic, task.source().with(limits), date.moment());
+      return searchHermeticBuilds(
+          hermeticSettings, context.source().with(buildConstraints), date.instant());
     }
 
-    List<String> likeliest = likeliestPythons(wheel, sdist, date);
-    RebuildRecipeGuesser guesses =
+    List<String> pythonVersions = selectPythonVersions(wheel, sdist, date);
+    RebuildRecipeGuesser guesser =
         new RebuildRecipeGuesser(
             wheel.name(),
-            wheel.facts(),
-            new PublisherUmaskGuesser(wheel.facts(), task.listing()),
-            task.source(),
+            wheel.properties(),
+            new PublisherUmaskGuesser(wheel.properties(), context.sdistListing()),
+            context.source(),
             date,
-            task.files().alsoNative(),
-            likeliest,
-            hints.findExtensionFlags(),
+            context.publishedFiles().releaseHasNativeWheels(),
+            pythonVersions,
+            sourceScanner.findExtensionFlags(),
             new Lazy<>(() ->
-                machineCode
-                    ? PublisherCompilerGuesser.of(wheel).mypyc(wheel.facts().files().keySet())
+                checksMachineCode
+                    ? PublisherCompilerGuesser.of(wheel)
+                        .findMypycSources(wheel.properties().sha256ByPath().keySet())
                     : List.of()),
-            pythons.any().rootfs().flatMap(root -> root.findProgram("auditwheel")).isPresent(),
+            interpreters
+                .preferredRebuilder()
+                .rootfs()
+                .flatMap(rootfs -> rootfs.findProgram("auditwheel"))
+                .isPresent(),
             canonicalTime,
-            state.hostedWheels::setuptools);
-    Optional<RebuildRecipeWithResult> shared = shared(likeliest);
-    if (shared.isPresent()) {
-      return shared.get();
+            resultCollector.fetcher::findNewestSetuptoolsAt);
+    Optional<RebuildRecipeWithResult> reusableRebuild = findReusableRebuild(pythonVersions);
+    if (reusableRebuild.isPresent()) {
+      return reusableRebuild.get();
     }
-    RebuildRecipeWithResult found = nearestWithCompilerFallback(wheel, guesses, likeliest);
-    if (machineCode) {
-      found = withPublishersCython(found);
+    RebuildRecipeWithResult closestRebuild =
+        searchWithCompilerFallback(wheel, guesser, pythonVersions);
+    if (checksMachineCode) {
+      closestRebuild = rebuildWithPublisherCython(closestRebuild);
     }
-    siblings.built.add(found);
-    return found;
+    releaseCache.rebuilds.add(closestRebuild);
+    return closestRebuild;
   }
 
-  private EstimatedWheelBuildDate buildDate(
+  private EstimatedWheelBuildDate estimateBuildDate(
       InspectedPublishedWheel wheel,
       DistributionFile sdist,
       Optional<BuildLock> lock,
       Optional<Long> canonicalTime) {
-    return EstimatedWheelBuildDate.of(
-        pythons
-            .any()
+    return EstimatedWheelBuildDate.estimate(
+        interpreters
+            .preferredRebuilder()
             .requestedCutoff()
             .or(() ->
-                lock.filter(
-                        found -> canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
-                    .flatMap(found -> found.projectEntry().cutoff())
+                lock.filter(targetLock ->
+                        canonicalTime.isPresent() || targetLock.hermeticToolchain().isPresent())
+                    .flatMap(targetLock -> targetLock.projectEntry().cutoff())
                     .map(ExcludeNewerCutoff::instant))
             .or(() ->
-                canonicalTime.flatMap(
-                    time -> EstimatedWheelBuildDate.ofRelease(time, task.listing())))
-            .or(() -> state.uploaded)
-            .or(state::lockedTime),
-        wheel.facts(),
+                canonicalTime.flatMap(time ->
+                    EstimatedWheelBuildDate.findAsamanReleaseDate(time, context.sdistListing())))
+            .or(() -> resultCollector.uploadTime)
+            .or(resultCollector::lockedTime),
+        wheel.properties(),
         sdist,
-        task.listing());
+        context.sdistListing());
   }
 
   /// Returns the Python versions to try, and fails if none fits.
-  private List<String> likeliestPythons(
+  private List<String> selectPythonVersions(
       InspectedPublishedWheel wheel, DistributionFile sdist, EstimatedWheelBuildDate date) {
     Optional<String> requiresPython = sdist.requiresPython();
-    pythons.requireFor(wheel.name());
-    List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
-    if (likeliest.isEmpty()) {
+    interpreters.requireCompatibleInterpreter(wheel.name());
+    List<String> pythonVersions =
+        interpreters.rankPythonVersions(date.instant(), requiresPython, wheel.name());
+    if (pythonVersions.isEmpty()) {
       throw new AsamanException(
           new Problem.UnresolvedBuildRequirements(
-              task.source().subject(),
+              context.source().subject(),
               List.of("it needs Python " + requiresPython.orElse("")),
               Hint.of("pass its path with --python")));
     }
-    return likeliest;
+    return pythonVersions;
   }
 
   /// Tries the guesses. If the build fails and machine code is to be proven, starts again with the
   /// publisher's compiler.
-  private RebuildRecipeWithResult nearestWithCompilerFallback(
-      InspectedPublishedWheel wheel, RebuildRecipeGuesser guesses, List<String> likeliest)
+  private RebuildRecipeWithResult searchWithCompilerFallback(
+      InspectedPublishedWheel wheel, RebuildRecipeGuesser guesser, List<String> pythonVersions)
       throws InterruptedException {
     try {
-      return nearest(guesses, Optional.empty());
+      return searchGuesses(guesser, Optional.empty());
     } catch (AsamanException e) {
       // This machine may have no compiler, or one that is too old.
-      if (!machineCode
+      if (!checksMachineCode
           || !(e.problem() instanceof Problem.BuildFailed)
           || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
         throw e;
       }
-      PublisherCompilerGuesser publisher = PublisherCompilerGuesser.of(wheel);
-      state.unstableRust = publisher.lacksRust();
-      CondaToolchainProvider channel = pythons.any().toolchainProvider();
+      PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheel);
+      resultCollector.unstableRustNote = compilerGuesser.describeUnstableRust();
+      CondaToolchainProvider toolchainProvider =
+          interpreters.preferredRebuilder().toolchainProvider();
       ToolchainSpec spec =
-          publisher.toolchains(channel::listVersions).stream().findFirst().orElseThrow(() -> e);
-      state.tries = 0;
-      return nearest(
-          guesses,
-          Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
+          compilerGuesser.guessToolchains(toolchainProvider::listVersions).stream()
+              .findFirst()
+              .orElseThrow(() -> e);
+      resultCollector.attemptCount = 0;
+      return searchGuesses(
+          guesser,
+          Optional.of(
+              compilerGuesser
+                  .guessSettingsForToolchain(
+                      toolchainProvider.resolve(spec), pythonVersions.getFirst())
+                  .getFirst()));
     }
   }
 
   /// Tries the builds that the source's own pins allow, until one gives the wheel.
-  private RebuildRecipeWithResult nearest(
-      List<HermeticRebuildSettings> candidates, SourcePackage source, Instant asOf)
+  private RebuildRecipeWithResult searchHermeticBuilds(
+      List<HermeticRebuildSettings> candidates, SourcePackage source, Instant toolCutoff)
       throws InterruptedException {
-    List<RebuildRecipeWithResult> tried = new ArrayList<>();
-    for (HermeticRebuildSettings build : candidates) {
-      listener.onEvent(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
-      PublishedWheelRebuilder.RebuiltWheel made;
+    List<RebuildRecipeWithResult> attempts = new ArrayList<>();
+    for (HermeticRebuildSettings settings : candidates) {
+      listener.onEvent(
+          new ProgressEvent.Phase(
+              context.source().subject(), "recipe " + ++resultCollector.attemptCount));
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel;
       try {
-        made = build.build(pythons.any(), source, new ToolSelection.Resolved(List.of(), asOf));
+        rebuiltWheel =
+            settings.build(
+                interpreters.preferredRebuilder(),
+                source,
+                new ToolSelection.Resolved(List.of(), toolCutoff));
       } catch (AsamanException e) {
-        if (tried.isEmpty() || e.problem().isTransient()) {
+        if (attempts.isEmpty() || e.problem().isTransient()) {
           throw e;
         }
         continue; // the wheel names a tag that its build cannot have
       }
       RebuildRecipe recipe =
-          recipe(
-              build.pinned().pythonVersion(),
-              asOf,
-              made,
-              PublisherBuildSettings.canonical(build.epoch()),
+          createRecipe(
+              settings.parseToolchain().pythonVersion(),
+              toolCutoff,
+              rebuiltWheel,
+              PublisherBuildSettings.ofCanonicalBuild(settings.epoch()),
               Optional.empty(),
-              Optional.of(build));
-      tried.add(new RebuildRecipeWithResult(recipe, task.judge().judge(made), List.of()));
-      if (tried.getLast().judged().grade() == RebuildSimilarityLevel.IDENTICAL) {
+              Optional.of(settings));
+      attempts.add(
+          new RebuildRecipeWithResult(recipe, context.comparer().compare(rebuiltWheel), List.of()));
+      if (attempts.getLast().comparison().similarity() == RebuildSimilarityLevel.IDENTICAL) {
         break;
       }
     }
     return Collections.min(
-        tried,
+        attempts,
         Comparator.comparing(
-            RebuildRecipeWithResult::judged, RebuildComparisonResult.NEAREST_FIRST));
+            RebuildRecipeWithResult::comparison, RebuildComparisonResult.CLOSEST_FIRST));
   }
 
   /// Each release of Cython writes other C. The source must allow the one that the module names.
-  private RebuildRecipeWithResult withPublishersCython(RebuildRecipeWithResult found)
+  private RebuildRecipeWithResult rebuildWithPublisherCython(RebuildRecipeWithResult closestRebuild)
       throws InterruptedException {
-    RebuildRecipe recipe = found.recipe();
-    Optional<List<String>> pins =
-        PublisherCompilerGuesser.of(task.judge().hosted()).withItsCython(recipe.tools());
-    if (pins.isEmpty()) {
-      return found;
+    RebuildRecipe recipe = closestRebuild.recipe();
+    Optional<List<String>> toolRequirements =
+        PublisherCompilerGuesser.of(context.comparer().publishedWheel())
+            .pinPublisherCython(recipe.tools());
+    if (toolRequirements.isEmpty()) {
+      return closestRebuild;
     }
-    Guess guess =
-        new Guess(
-            recipe.pythonMinor(),
-            new ToolSelection.Resolved(pins.get(), recipe.asOf().orElseThrow()),
+    RecipeGuess guess =
+        new RecipeGuess(
+            recipe.pythonMinorVersion(),
+            new ToolSelection.Resolved(toolRequirements.get(), recipe.asOf().orElseThrow()),
             recipe.imitation());
     try {
-      state.tries++;
-      PublishedWheelRebuilder.RebuiltWheel made =
-          task.build(pythons.of(guess.python()).orElseThrow(), guess, recipe.compilation());
+      resultCollector.attemptCount++;
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+          context.build(
+              interpreters.findRebuilder(guess.pythonVersion()).orElseThrow(),
+              guess,
+              recipe.compilation());
       return new RebuildRecipeWithResult(
-          recipe(guess, made, recipe.compilation()), task.judge().judge(made), found.leftOut());
+          createRecipe(guess, rebuiltWheel, recipe.compilation()),
+          context.comparer().compare(rebuiltWheel),
+          closestRebuild.omittedTools());
     } catch (AsamanException e) {
       if (e.problem().isTransient()) {
         throw e;
       }
-      return found;
+      return closestRebuild;
     }
   }
 
   /// An earlier build of the same source that no further try would improve on.
-  private Optional<RebuildRecipeWithResult> shared(List<String> pythons) {
-    return siblings.built.stream()
-        .filter(earlier ->
-            earlier.recipe().sdist().sha256().equals(task.source().sdist().digest().hash())
-                && pythons.contains(earlier.recipe().pythonMinor()))
-        .map(earlier ->
+  private Optional<RebuildRecipeWithResult> findReusableRebuild(List<String> pythonVersions) {
+    return releaseCache.rebuilds.stream()
+        .filter(cachedRebuild ->
+            cachedRebuild.recipe().sdist().sha256().equals(context.source().sdist().digest().hash())
+                && pythonVersions.contains(cachedRebuild.recipe().pythonMinorVersion()))
+        .map(cachedRebuild ->
             new RebuildRecipeWithResult(
-                earlier.recipe().withWheel(listed()),
-                task.judge().judge(earlier.judged().made()),
-                earlier.leftOut()))
-        .filter(one ->
-            switch (one.judged().result()) {
+                cachedRebuild.recipe().withWheel(describePublishedWheel()),
+                context.comparer().compare(cachedRebuild.comparison().rebuiltWheel()),
+                cachedRebuild.omittedTools()))
+        .filter(rebuild ->
+            switch (rebuild.comparison().matchLevel()) {
               case MATCH -> true;
-              case COMPILED -> one.recipe().root().isEmpty();
+              case COMPILED -> rebuild.recipe().root().isEmpty();
               default -> false;
             })
         .findFirst();
   }
 
-  private RebuildRecipe.ListedFile listed() {
-    InspectedPublishedWheel wheel = task.judge().hosted();
-    return new RebuildRecipe.ListedFile(
+  private RebuildRecipe.PublishedFile describePublishedWheel() {
+    InspectedPublishedWheel wheel = context.comparer().publishedWheel();
+    return new RebuildRecipe.PublishedFile(
         wheel.name().fileName(),
         wheel.digest().hash(),
-        task.files().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
+        context.publishedFiles().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
   }
 
   /// Tries guesses, from the likeliest on, always further from the one that came nearest.
   ///
   /// @throws AsamanException with what was wrong with the first guess, if none gave a wheel
-  private RebuildRecipeWithResult nearest(
-      RebuildRecipeGuesser guesses, Optional<RebuildCompilerSettings> compilation)
+  private RebuildRecipeWithResult searchGuesses(
+      RebuildRecipeGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
-    SourcePackage source = task.source();
-    Optional<RebuildRecipeWithResult> best = Optional.empty();
-    int bestTry = 0;
+    SourcePackage source = context.source();
+    Optional<RebuildRecipeWithResult> bestRebuild = Optional.empty();
+    int bestAttemptNumber = 0;
     Optional<AsamanException> failure = Optional.empty();
-    Deque<Guess> open = new ArrayDeque<>(List.of(guesses.first()));
-    Optional<Guess> styled = guesses.styled().filter(_ -> mostTries > 1);
-    styled.ifPresent(open::addFirst);
-    Set<Guess> tried = new HashSet<>();
-    while (!open.isEmpty() && state.tries < mostTries && state.tries < bestTry + MOST_IN_VAIN) {
-      Guess guess = open.remove();
-      if (!tried.add(guess)) {
+    Deque<RecipeGuess> pendingGuesses = new ArrayDeque<>(List.of(guesser.initialGuess()));
+    Optional<RecipeGuess> metadataStyleGuess =
+        guesser.guessFromMetadataStyle().filter(_ -> maxAttempts > 1);
+    metadataStyleGuess.ifPresent(pendingGuesses::addFirst);
+    Set<RecipeGuess> triedGuesses = new HashSet<>();
+    while (!pendingGuesses.isEmpty()
+        && resultCollector.attemptCount < maxAttempts
+        && resultCollector.attemptCount < bestAttemptNumber + MAX_ATTEMPTS_WITHOUT_PROGRESS) {
+      RecipeGuess guess = pendingGuesses.remove();
+      if (!triedGuesses.add(guess)) {
         continue;
       }
-      state.tries++;
-      boolean byStyle = styled.equals(Optional.of(guess));
-      listener.onEvent(new ProgressEvent.Phase(source.subject(), "recipe " + state.tries));
-      PublishedWheelRebuilder builds = pythons.of(guess.python()).orElseThrow();
+      resultCollector.attemptCount++;
+      boolean isMetadataStyleGuess = metadataStyleGuess.equals(Optional.of(guess));
+      listener.onEvent(
+          new ProgressEvent.Phase(source.subject(), "recipe " + resultCollector.attemptCount));
+      PublishedWheelRebuilder rebuilder =
+          interpreters.findRebuilder(guess.pythonVersion()).orElseThrow();
       try {
-        RebuildComparisonResult judged = task.judge().judge(task.build(builds, guess, compilation));
-        if (best.isEmpty()
-            || RebuildComparisonResult.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
-          RebuildRecipe recipe = recipe(guess, judged.made(), compilation);
-          best = Optional.of(new RebuildRecipeWithResult(recipe, judged, guesses.leftOut(guess)));
-          bestTry = state.tries;
-          open.clear();
-          if (!judged.confirms(unexplained)) {
-            open.addAll(guesses.after(guess, judged));
+        RebuildComparisonResult comparison =
+            context.comparer().compare(context.build(rebuilder, guess, compilerSettings));
+        if (bestRebuild.isEmpty()
+            || RebuildComparisonResult.CLOSEST_FIRST.compare(
+                    comparison, bestRebuild.get().comparison())
+                < 0) {
+          RebuildRecipe recipe = createRecipe(guess, comparison.rebuiltWheel(), compilerSettings);
+          bestRebuild =
+              Optional.of(
+                  new RebuildRecipeWithResult(recipe, comparison, guesser.findOmittedTools(guess)));
+          bestAttemptNumber = resultCollector.attemptCount;
+          pendingGuesses.clear();
+          if (!comparison.confirmsUnexplainedFiles(unexplainedPaths)) {
+            pendingGuesses.addAll(guesser.guessAfterComparison(guess, comparison));
           }
-          if (byStyle && !guesses.hasRightTools(judged)) {
-            open.addFirst(guesses.first());
+          if (isMetadataStyleGuess && !guesser.hasRightTools(comparison)) {
+            pendingGuesses.addFirst(guesser.initialGuess());
           }
         }
       } catch (AsamanException e) {
         if (e.problem().isTransient()) {
           throw e; // this may be the right recipe
         }
-        if (best.isEmpty() && failure.isEmpty() && !byStyle) {
+        if (bestRebuild.isEmpty() && failure.isEmpty() && !isMetadataStyleGuess) {
           failure = Optional.of(e);
-          state.olderPython =
-              pythons
-                  .missingAt(guesses.date().moment())
-                  .filter(_ -> guesses.name().isForAnyPlatform());
-          open.addAll(guesses.after(guess, e.problem()));
+          resultCollector.suggestedOlderPython =
+              interpreters
+                  .findMissingOlderVersion(guesser.buildDate().instant())
+                  .filter(_ -> guesser.wheelName().isForAnyPlatform());
+          pendingGuesses.addAll(guesser.guessAfterFailure(guess, e.problem()));
         }
       }
     }
-    return best.orElseThrow(failure::get);
+    return bestRebuild.orElseThrow(failure::get);
   }
 
-  private RebuildRecipe recipe(
-      Guess guess,
-      PublishedWheelRebuilder.RebuiltWheel made,
-      Optional<RebuildCompilerSettings> compilation) {
-    String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
-    return recipe(
-        python, guess.tools().cutoff(), made, guess.imitation(), compilation, Optional.empty());
+  private RebuildRecipe createRecipe(
+      RecipeGuess guess,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      Optional<RebuildCompilerSettings> compilerSettings) {
+    String pythonVersion =
+        interpreters.findRebuilder(guess.pythonVersion()).orElseThrow().interpreter().version();
+    return createRecipe(
+        pythonVersion,
+        guess.tools().cutoff(),
+        rebuiltWheel,
+        guess.publisherSettings(),
+        compilerSettings,
+        Optional.empty());
   }
 
-  private RebuildRecipe recipe(
-      String python,
-      Instant asOf,
-      PublishedWheelRebuilder.RebuiltWheel made,
-      PublisherBuildSettings imitation,
-      Optional<RebuildCompilerSettings> compilation,
-      Optional<HermeticRebuildSettings> hermetic) {
-    SourcePackage source = task.source();
+  private RebuildRecipe createRecipe(
+      String pythonVersion,
+      Instant toolCutoff,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      PublisherBuildSettings publisherSettings,
+      Optional<RebuildCompilerSettings> compilerSettings,
+      Optional<HermeticRebuildSettings> hermeticSettings) {
+    SourcePackage source = context.source();
     return new RebuildRecipe(
         source.name().toString(),
         source.version().toString(),
-        listed(),
-        new RebuildRecipe.ListedFile(
+        describePublishedWheel(),
+        new RebuildRecipe.PublishedFile(
             source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
-        python,
-        Optional.of(asOf),
-        made.toolWheels().stream().map(RebuildRecipe.Tool::of).toList(),
-        pythons
-            .any()
+        pythonVersion,
+        Optional.of(toolCutoff),
+        rebuiltWheel.toolWheels().stream().map(RebuildRecipe.BuildTool::of).toList(),
+        interpreters
+            .preferredRebuilder()
             .rootfs()
-            .filter(_ -> hermetic.isEmpty())
-            .map(root -> root.digest().toString()),
-        imitation,
-        compilation.map(one -> one.withCratesOf(made, source.cargo())),
-        hermetic);
+            .filter(_ -> hermeticSettings.isEmpty())
+            .map(rootfs -> rootfs.digest().toString()),
+        publisherSettings,
+        compilerSettings.map(
+            settings -> settings.withCrateVersionsOf(rebuiltWheel, source.cargo())),
+        hermeticSettings);
   }
 }

@@ -30,116 +30,135 @@ import org.asaman.proof.recipe.PublisherBuildSettings.FrontEnd;
 /// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
 /// the further ones from what differs when one was tried.
 ///
-/// @param date when the wheel was uploaded, or what comes nearest to that
-/// @param alsoNative whether the release has wheels with machine code too
-/// @param pythons the minor versions that may have built it, the likeliest first
-/// @param switches variables by which the build script is asked for extension modules
-/// @param mypyc the modules that the wheel has compiled with mypyc
-/// @param repairs whether wheels can be repaired where they are built
-/// @param canonicalTime the time of its files, if asaman wrote the wheel
-/// @param setuptools the newest setuptools of a moment
+/// @param buildDate when the wheel was uploaded, or what comes nearest to that
+/// @param releaseHasNativeWheels whether the release has wheels with machine code too
+/// @param pythonVersions the minor versions that may have built it, the likeliest first
+/// @param extensionFlags variables by which the build script is asked for extension modules
+/// @param mypycSources the modules that the wheel has compiled with mypyc
+/// @param hasAuditwheel whether wheels can be repaired where they are built
+/// @param canonicalEpochSeconds the time of its files, if asaman wrote the wheel
+/// @param newestSetuptoolsAt the newest setuptools of a moment
 record RebuildRecipeGuesser(
-    WheelName name,
+    WheelName wheelName,
     WheelArchiveProperties wheel,
-    PublisherUmaskGuesser permissions,
+    PublisherUmaskGuesser umaskGuesser,
     SourcePackage source,
-    EstimatedWheelBuildDate date,
-    boolean alsoNative,
-    List<String> pythons,
-    List<String> switches,
-    Supplier<List<String>> mypyc,
-    boolean repairs,
-    Optional<Long> canonicalTime,
-    Function<Instant, Optional<Version>> setuptools) {
+    EstimatedWheelBuildDate buildDate,
+    boolean releaseHasNativeWheels,
+    List<String> pythonVersions,
+    List<String> extensionFlags,
+    Supplier<List<String>> mypycSources,
+    boolean hasAuditwheel,
+    Optional<Long> canonicalEpochSeconds,
+    Function<Instant, Optional<Version>> newestSetuptoolsAt) {
 
   /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
   /// another way.
-  private static final List<String> OLDER_WHEELS =
+  private static final List<String> OLD_WHEEL_PACKAGE_REQUIREMENTS =
       List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
 
   /// What tools write where nobody tells them the time: 1980, 2016 and 2020-02-02.
-  private static final Set<Long> CONSTANT_TIMES = Set.of(315532800L, 1451606400L, 1580601600L);
+  private static final Set<Long> BACKEND_DEFAULT_TIMESTAMPS =
+      Set.of(315532800L, 1451606400L, 1580601600L);
 
   /// How a hosted wheel may have been made: one point of the space that is searched.
   ///
-  /// @param python the minor version of the interpreter
-  record Guess(String python, ToolSelection.Resolved tools, PublisherBuildSettings imitation) {
+  /// @param pythonVersion the minor version of the interpreter
+  record RecipeGuess(
+      String pythonVersion,
+      ToolSelection.Resolved tools,
+      PublisherBuildSettings publisherSettings) {
 
-    Guess withPython(String other) {
-      return new Guess(other, tools, imitation);
+    RecipeGuess withPython(String version) {
+      return new RecipeGuess(version, tools, publisherSettings);
     }
 
-    Guess withPins(List<String> pins) {
-      return new Guess(python, new ToolSelection.Resolved(pins, tools.cutoff()), imitation);
+    RecipeGuess withToolRequirements(List<String> requirements) {
+      return new RecipeGuess(
+          pythonVersion,
+          new ToolSelection.Resolved(requirements, tools.cutoff()),
+          publisherSettings);
     }
 
-    Guess withAsOf(Instant asOf) {
-      return new Guess(python, new ToolSelection.Resolved(tools.pins(), asOf), imitation);
+    RecipeGuess withToolCutoff(Instant cutoff) {
+      return new RecipeGuess(
+          pythonVersion, new ToolSelection.Resolved(tools.pins(), cutoff), publisherSettings);
     }
 
-    Guess with(PublisherBuildSettings other) {
-      return new Guess(python, tools, other);
+    RecipeGuess withSettings(PublisherBuildSettings settings) {
+      return new RecipeGuess(pythonVersion, tools, settings);
     }
   }
 
   /// What the wheel itself says.
-  Guess first() {
-    List<String> pins = wheel.generator().map(g -> g.pins(source.buildSystem())).orElse(List.of());
-    return new Guess(
-        pythons.getFirst(),
-        new ToolSelection.Resolved(pins, date.moment()),
+  RecipeGuess initialGuess() {
+    List<String> requirements =
+        wheel
+            .generator()
+            .map(backend -> backend.toBuildRequirements(source.buildSystem()))
+            .orElse(List.of());
+    return new RecipeGuess(
+        pythonVersions.getFirst(),
+        new ToolSelection.Resolved(requirements, buildDate.instant()),
         new PublisherBuildSettings(
             FrontEnd.PEP517,
-            tagOptions("")
+            guessTagOptions("")
                 .filter(options ->
-                    options.contains(PublisherBuildSettings.STABLE_ABI) && source.cargo().isEmpty())
+                    options.contains(PublisherBuildSettings.STABLE_ABI_OPTION)
+                        && source.cargo().isEmpty())
                 .orElse(List.of()),
             wheel
-                .lastTime()
-                .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time))
+                .latestTimestamp()
+                .filter(time ->
+                    wheel.timestamps().size() == 1 && !BACKEND_DEFAULT_TIMESTAMPS.contains(time))
                 // ZIP has even seconds only, and the time of asaman is odd.
                 .map(time -> time + 1 == BuildSettings.DEFAULT_EPOCH ? time + 1 : time),
-            permissions.umask(),
-            permissions.sourceFiles(),
+            umaskGuesser.guessUmask(),
+            umaskGuesser.guessSourcePermissions(),
             wheel.zipSystem(),
             !isBuiltWithoutExtensions(),
             List.of(),
             List.of(),
-            platform(name).filter(_ -> repairs),
-            canonicalTime,
+            findAuditwheelPlatform(wheelName).filter(_ -> hasAuditwheel),
+            canonicalEpochSeconds,
             Optional.empty()));
   }
 
   /// The first guess with the tool that the style of METADATA points to. A style can mislead, so
   /// this is left out where a wrong guess would cost a compilation.
-  Optional<Guess> styled() {
-    Guess plain = first();
-    List<String> pins = plain.tools().pins();
+  Optional<RecipeGuess> guessFromMetadataStyle() {
+    RecipeGuess baseGuess = initialGuess();
+    List<String> requirements = baseGuess.tools().pins();
     return wheel
-        .style()
-        .filter(_ -> !pins.isEmpty() && !wheel.hasMachineCode())
-        .map(style -> plain.withPins(List.of(pins.getFirst(), style.pin)));
+        .metadataStyle()
+        .filter(_ -> !requirements.isEmpty() && !wheel.hasMachineCode())
+        .map(style ->
+            baseGuess.withToolRequirements(
+                List.of(requirements.getFirst(), style.toolRequirement)));
   }
 
   /// Whether a rebuild has all that the choice of tools can give.
-  boolean hasRightTools(RebuildComparisonResult judged) {
+  boolean hasRightTools(RebuildComparisonResult comparison) {
     // The named `wheel` writes the requirements. Debian's old setuptools sorts them first, and no
     // index has that one.
-    return judged.grade().compareTo(RebuildSimilarityLevel.SAME_CONTENT) <= 0
-        || (wheel.style().filter(SetuptoolsMetadataStyle::isOfOldSetuptools).isPresent()
-            && judged.onlyListsRequirementsDifferently());
+    return comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) <= 0
+        || (wheel
+                .metadataStyle()
+                .filter(SetuptoolsMetadataStyle::indicatesOldSetuptools)
+                .isPresent()
+            && comparison.onlyListsRequirementsDifferently());
   }
 
   /// The platform that the wheel was repaired for: the newest of those that it names.
-  static Optional<String> platform(WheelName name) {
+  static Optional<String> findAuditwheelPlatform(WheelName name) {
     return name.tags().stream()
         .map(WheelTag::platform)
-        .filter(platform -> platform.matches(PublisherBuildSettings.PLATFORM))
-        .max(Comparator.comparing(RebuildRecipeGuesser::libc));
+        .filter(platform -> platform.matches(PublisherBuildSettings.PLATFORM_TAG_REGEX))
+        .max(Comparator.comparing(RebuildRecipeGuesser::parseLibcVersion));
   }
 
   /// The version of the C library that a platform tag asks for.
-  private static Version libc(String platform) {
+  private static Version parseLibcVersion(String platform) {
     String numbers = platform.replaceFirst("^[a-z]+_?(\\d+(_\\d+)?).*", "$1");
     return Version.parse(
         switch (numbers) {
@@ -152,155 +171,193 @@ record RebuildRecipeGuesser(
 
   /// A pure wheel beside others with machine code was built without it: compiling is in vain.
   private boolean isBuiltWithoutExtensions() {
-    return alsoNative && usesSetuptools() && !wheel.hasMachineCode() && name.isForAnyPlatform();
+    return releaseHasNativeWheels
+        && usesSetuptools()
+        && !wheel.hasMachineCode()
+        && wheelName.isForAnyPlatform();
   }
 
   /// What may be meant if this one gave no wheel.
-  List<Guess> after(Guess guess, Problem problem) {
-    List<Guess> next = new ArrayList<>();
-    if (guess.imitation().platform().isPresent()) {
-      next.add(guess.with(guess.imitation().withoutRepair()));
+  List<RecipeGuess> guessAfterFailure(RecipeGuess guess, Problem problem) {
+    List<RecipeGuess> nextGuesses = new ArrayList<>();
+    if (guess.publisherSettings().platform().isPresent()) {
+      nextGuesses.add(guess.withSettings(guess.publisherSettings().withoutRepair()));
     }
     // Tools that are older than the Python here may not run on it.
-    PythonReleaseDates.releaseDate(guess.python())
+    PythonReleaseDates.releaseDate(guess.pythonVersion())
         .filter(guess.tools().cutoff()::isBefore)
-        .map(guess::withAsOf)
-        .ifPresent(later -> {
-          next.add(later);
-          next.add(later.withPins(List.of()));
+        .map(guess::withToolCutoff)
+        .ifPresent(newerToolsGuess -> {
+          nextGuesses.add(newerToolsGuess);
+          nextGuesses.add(newerToolsGuess.withToolRequirements(List.of()));
         });
     if (problem instanceof Problem.UnresolvedBuildRequirements) {
 
-      next.add(guess.withAsOf(date.moment().plus(Duration.ofDays(30))));
-      next.add(guess.withPins(List.of()));
+      nextGuesses.add(guess.withToolCutoff(buildDate.instant().plus(Duration.ofDays(30))));
+      nextGuesses.add(guess.withToolRequirements(List.of()));
     }
-    otherPythons(guess).limit(3).forEach(next::add);
+    withOtherPythonVersions(guess).limit(3).forEach(nextGuesses::add);
     if (usesSetuptools()) {
-      next.add(guess.with(guess.imitation().byBdistWheel(List.of())));
+      nextGuesses.add(guess.withSettings(guess.publisherSettings().withBdistWheel(List.of())));
     }
-    date.daysBefore().stream().skip(2).map(days -> before(guess, days)).forEach(next::add);
-    return next;
+    buildDate.lookbackDays().stream()
+        .skip(2)
+        .map(days -> withOlderTools(guess, days))
+        .forEach(nextGuesses::add);
+    return nextGuesses;
   }
 
   /// What the wheel names as its tools, and a guess does without.
-  List<String> leftOut(Guess guess) {
-    Set<ProjectName> chosen = names(guess.tools().pins());
-    return first().tools().pins().stream()
-        .filter(pin -> !chosen.contains(Requirement.parse(pin).name()))
+  List<String> findOmittedTools(RecipeGuess guess) {
+    Set<ProjectName> pinnedProjects = parseProjectNames(guess.tools().pins());
+    return initialGuess().tools().pins().stream()
+        .filter(requirement -> !pinnedProjects.contains(Requirement.parse(requirement).name()))
         .toList();
   }
 
-  private static Set<ProjectName> names(List<String> requirements) {
+  private static Set<ProjectName> parseProjectNames(List<String> requirements) {
     return requirements.stream()
         .map(text -> Requirement.parse(text).name())
         .collect(Collectors.toSet());
   }
 
-  private Stream<Guess> otherPythons(Guess guess) {
-    return pythons.stream().filter(python -> !python.equals(guess.python())).map(guess::withPython);
+  private Stream<RecipeGuess> withOtherPythonVersions(RecipeGuess guess) {
+    return pythonVersions.stream()
+        .filter(pythonVersion -> !pythonVersion.equals(guess.pythonVersion()))
+        .map(guess::withPython);
   }
 
   /// With the setuptools of an earlier day, and all else as it was.
-  private Guess olderSetuptools(Guess guess, int days) {
-    List<String> pins = new ArrayList<>(guess.tools().pins());
-    pins.removeIf(pin -> pin.startsWith("setuptools"));
-    setuptools
+  private RecipeGuess withOlderSetuptools(RecipeGuess guess, int days) {
+    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
+    newestSetuptoolsAt
         .apply(guess.tools().cutoff().minus(Duration.ofDays(days)))
-        .ifPresent(version -> pins.add("setuptools==" + version));
-    return guess.withPins(pins);
+        .ifPresent(version -> requirements.add("setuptools==" + version));
+    return guess.withToolRequirements(requirements);
   }
 
-  private Guess before(Guess guess, int days) {
-    return guess.withAsOf(date.moment().minus(Duration.ofDays(days)));
+  private RecipeGuess withOlderTools(RecipeGuess guess, int days) {
+    return guess.withToolCutoff(buildDate.instant().minus(Duration.ofDays(days)));
   }
 
   /// What may be meant if this one came so near.
-  List<Guess> after(Guess guess, RebuildComparisonResult judged) {
-    List<Guess> next = new ArrayList<>();
-    if (judged.machineCodeAlone() && guess.imitation().platform().isPresent()) {
-      PublisherBuildSettings.FOLDERS.stream()
+  List<RecipeGuess> guessAfterComparison(RecipeGuess guess, RebuildComparisonResult comparison) {
+    List<RecipeGuess> nextGuesses = new ArrayList<>();
+    if (comparison.differsOnlyInMachineCode() && guess.publisherSettings().platform().isPresent()) {
+      PublisherBuildSettings.COMMON_SOURCE_DIRECTORIES.stream()
           .skip(1)
-          .forEach(folder -> next.add(guess.with(guess.imitation().in(folder))));
+          .forEach(buildDirectory ->
+              nextGuesses.add(
+                  guess.withSettings(
+                      guess.publisherSettings().withSourceDirectory(buildDirectory))));
     }
-    if (judged.grade() == RebuildSimilarityLevel.IDENTICAL || judged.machineCodeAlone()) {
-      return next; // each further try would compile it all again
+    if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL
+        || comparison.differsOnlyInMachineCode()) {
+      return nextGuesses; // each further try would compile it all again
     }
-    PublisherBuildSettings imitation = guess.imitation();
-    if (judged.grade() == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
+    PublisherBuildSettings publisherSettings = guess.publisherSettings();
+    if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
       // One time for all files may be the backend's own. Setuptools has none.
-      if (imitation.sourceDateEpoch().isPresent() && !usesSetuptools()) {
-        next.add(guess.with(imitation.withoutEpoch()));
+      if (publisherSettings.sourceDateEpoch().isPresent() && !usesSetuptools()) {
+        nextGuesses.add(guess.withSettings(publisherSettings.withoutSourceDateEpoch()));
       }
-      return next;
+      return nextGuesses;
     }
-    if (!judged.sameName() && usesSetuptools()) {
-      tagOptions(judged.made().fileName())
-          .ifPresent(options -> next.add(guess.with(imitation.byBdistWheel(options))));
+    if (!comparison.hasSameName() && usesSetuptools()) {
+      guessTagOptions(comparison.rebuiltWheel().fileName())
+          .ifPresent(options ->
+              nextGuesses.add(guess.withSettings(publisherSettings.withBdistWheel(options))));
     }
-    if (judged.madeMachineCode() && !wheel.hasMachineCode()) {
-      next.add(guess.with(imitation.withExtensions(false, List.of())));
+    if (comparison.rebuiltHasMachineCode() && !wheel.hasMachineCode()) {
+      nextGuesses.add(guess.withSettings(publisherSettings.withExtensions(false, List.of())));
     }
-    if (!judged.madeMachineCode() && wheel.hasMachineCode() && !switches.isEmpty()) {
-      next.addFirst(withSwitches(guess, switches));
-      if (switches.size() > 1) {
-        switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
+    if (!comparison.rebuiltHasMachineCode()
+        && wheel.hasMachineCode()
+        && !extensionFlags.isEmpty()) {
+      nextGuesses.addFirst(withExtensionFlags(guess, extensionFlags));
+      if (extensionFlags.size() > 1) {
+        extensionFlags.forEach(flag -> nextGuesses.add(withExtensionFlags(guess, List.of(flag))));
       }
     }
-    if (!judged.madeMachineCode() && switches.isEmpty() && wheel.hasMachineCode()) {
-      withMypyc(guess).ifPresent(next::addFirst);
+    if (!comparison.rebuiltHasMachineCode() && extensionFlags.isEmpty() && wheel.hasMachineCode()) {
+      withMypyc(guess).ifPresent(nextGuesses::addFirst);
     }
-    if (judged.causes().contains(MismatchOrFailureCause.MODES)) {
-      permissions.alternatives(imitation).forEach(other -> next.add(guess.with(other)));
+    if (comparison.causes().contains(MismatchOrFailureCause.MODES)) {
+      umaskGuesser
+          .listAlternativeSettings(publisherSettings)
+          .forEach(settings -> nextGuesses.add(guess.withSettings(settings)));
     }
-    List<VerificationFinding> installed =
-        RebuildComparisonResult.likeness(judged.members()).stream()
-            .filter(VerificationFinding::isInstalled)
+    List<VerificationFinding> installedFileFindings =
+        RebuildComparisonResult.findingsForRanking(comparison.findings()).stream()
+            .filter(VerificationFinding::isFileOutsideDistInfo)
             .toList();
-    if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
-        && !installed.isEmpty()) {
+    if (publisherSettings.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
+        && !installedFileFindings.isEmpty()) {
       // The time often explains a changed file, but rarely an added or missing one.
-      boolean changed = installed.stream().anyMatch(m -> m.published() && m.expected());
-      next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
+      boolean hasChangedFile =
+          installedFileFindings.stream()
+              .anyMatch(finding -> finding.existsInPublished() && finding.existsInReference());
+      nextGuesses.add(
+          hasChangedFile ? 0 : nextGuesses.size(),
+          guess.withSettings(publisherSettings.withEpochOneSecondLater()));
     }
-    if (hasRightTools(judged) || judged.onlyHasMore()) {
-      return next;
+    if (hasRightTools(comparison) || comparison.differsOnlyByExtraFiles()) {
+      return nextGuesses;
     }
-    List<String> pins = guess.tools().pins();
-    if (wheel.generator().filter(BuildBackendNameAndVersion::usesInstalledWheel).isPresent()
-        && pins.stream().anyMatch(pin -> pin.startsWith("setuptools=="))) {
-      OLDER_WHEELS.forEach(older -> next.add(guess.withPins(List.of(pins.getFirst(), older))));
+    List<String> requirements = guess.tools().pins();
+    if (wheel.generator().filter(BuildBackendNameAndVersion::usesInstalledWheelPackage).isPresent()
+        && requirements.stream().anyMatch(requirement -> requirement.startsWith("setuptools=="))) {
+      OLD_WHEEL_PACKAGE_REQUIREMENTS.forEach(wheelRequirement ->
+          nextGuesses.add(
+              guess.withToolRequirements(List.of(requirements.getFirst(), wheelRequirement))));
     }
-    boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
-    if (anySetuptools || !installed.isEmpty()) {
-      date.daysBefore()
-          .forEach(
-              days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
+    boolean isSetuptoolsVersionUnknown =
+        requirements.isEmpty() || requirements.getFirst().startsWith("wheel==");
+    if (isSetuptoolsVersionUnknown || !installedFileFindings.isEmpty()) {
+      buildDate
+          .lookbackDays()
+          .forEach(days ->
+              nextGuesses.add(
+                  isSetuptoolsVersionUnknown
+                      ? withOlderSetuptools(guess, days)
+                      : withOlderTools(guess, days)));
     }
-    if (imitation.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
-      next.add(guess.with(imitation.byBdistWheel(List.of())));
+    if (publisherSettings.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
+      nextGuesses.add(guess.withSettings(publisherSettings.withBdistWheel(List.of())));
     }
-    otherPythons(guess).forEach(next::add);
-    return next;
+    withOtherPythonVersions(guess).forEach(nextGuesses::add);
+    return nextGuesses;
   }
 
   /// With the extension modules that a build script makes only when it is asked to.
-  private Guess withSwitches(Guess guess, List<String> names) {
-    List<String> pins = new ArrayList<>(guess.tools().pins());
-    pins.addAll(PackagePins.impliedBuildTools(names, source.name()));
-    PublisherBuildSettings asked = guess.imitation().withExtensions(true, names);
+  private RecipeGuess withExtensionFlags(RecipeGuess guess, List<String> flags) {
+    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    requirements.addAll(PackagePins.impliedBuildTools(flags, source.name()));
+    PublisherBuildSettings extensionSettings =
+        guess.publisherSettings().withExtensions(true, flags);
     // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
     // not survive.
-    boolean once = usesSetuptools() && names.stream().anyMatch(name -> name.contains("MYPYC"));
-    return guess.withPins(pins).with(once ? asked.byBdistWheel(asked.options()) : asked);
+    boolean needsBdistWheel =
+        usesSetuptools() && flags.stream().anyMatch(flag -> flag.contains("MYPYC"));
+    return guess
+        .withToolRequirements(requirements)
+        .withSettings(
+            needsBdistWheel
+                ? extensionSettings.withBdistWheel(extensionSettings.options())
+                : extensionSettings);
   }
 
   /// Some projects change to setuptools and mypyc only when they publish.
-  private Optional<Guess> withMypyc(Guess guess) {
-    List<String> pins = new ArrayList<>(guess.tools().pins());
-    pins.addAll(List.of("setuptools", "mypy"));
-    return Optional.of(mypyc.get())
+  private Optional<RecipeGuess> withMypyc(RecipeGuess guess) {
+    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    requirements.addAll(List.of("setuptools", "mypy"));
+    return Optional.of(mypycSources.get())
         .filter(modules -> !modules.isEmpty())
-        .map(modules -> guess.withPins(pins).with(guess.imitation().withMypyc(modules)));
+        .map(modules ->
+            guess
+                .withToolRequirements(requirements)
+                .withSettings(guess.publisherSettings().withMypyc(modules)));
   }
 
   private boolean usesSetuptools() {
@@ -308,23 +365,23 @@ record RebuildRecipeGuesser(
   }
 
   /// A wheel for Python 2 and 3 was asked for as such; one for a certain Python built by it.
-  private Optional<List<String>> tagOptions(String madeName) {
-    Set<String> languages =
-        name.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());
-    if (languages.equals(Set.of("py2", "py3"))) {
+  private Optional<List<String>> guessTagOptions(String rebuiltName) {
+    Set<String> pythonTags =
+        wheelName.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());
+    if (pythonTags.equals(Set.of("py2", "py3"))) {
       return Optional.of(List.of("--universal"));
     }
-    if (languages.size() > 1) {
+    if (pythonTags.size() > 1) {
       return Optional.empty();
     }
-    String language = languages.iterator().next();
-    if (language.matches(PublisherBuildSettings.LANGUAGE)
-        && name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
-      return Optional.of(List.of(PublisherBuildSettings.STABLE_ABI, language));
+    String pythonTag = pythonTags.iterator().next();
+    if (pythonTag.matches(PublisherBuildSettings.PYTHON_TAG_REGEX)
+        && wheelName.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
+      return Optional.of(List.of(PublisherBuildSettings.STABLE_ABI_OPTION, pythonTag));
     }
-    return madeName.contains("-" + language + "-")
-            || !language.matches(PublisherBuildSettings.LANGUAGE)
+    return rebuiltName.contains("-" + pythonTag + "-")
+            || !pythonTag.matches(PublisherBuildSettings.PYTHON_TAG_REGEX)
         ? Optional.empty()
-        : Optional.of(List.of("--python-tag", language));
+        : Optional.of(List.of("--python-tag", pythonTag));
   }
 }

@@ -21,66 +21,69 @@ import org.asaman.proof.recipe.RebuildRecipe;
 /// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
 /// chosen for that source.
 record RebuildRecipeValidator(
-    SourcePackage source, SdistFileListing listing, InspectedPublishedWheel wheel) {
-  void require(WheelToVerify.ByRecipe stated, PublishedWheelRebuilder builds)
+    SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
+  void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)
       throws InterruptedException {
-    RebuildRecipe recipe = stated.recipe();
-    PinnedBuildInputsFile file =
-        new PinnedBuildInputsFile(stated.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
-    NativeDependencyScanner needs = new NativeDependencyScanner(source, builds.store());
-    Optional<HermeticRebuildSettings> own =
-        needs
+    RebuildRecipe recipe = request.recipe();
+    PinnedBuildInputsFile recipeFile =
+        new PinnedBuildInputsFile(request.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+    NativeDependencyScanner sourceScanner = new NativeDependencyScanner(source, rebuilder.store());
+    Optional<HermeticRebuildSettings> lockedSettings =
+        sourceScanner
             .readProjectLock()
             .flatMap(lock ->
-                HermeticBuildDetector.candidates(
-                        HermeticBuildDetector.target(lock, wheel.name()),
+                HermeticBuildDetector.findCandidateSettings(
+                        HermeticBuildDetector.selectTargetLock(lock, wheel.name()),
                         wheel.name(),
-                        wheel.facts().hasMachineCode(),
+                        wheel.properties().hasMachineCode(),
                         Optional.empty())
                     .stream()
                     .findFirst());
-    if (!own.map(HermeticRebuildSettings::pinned)
-            .equals(recipe.hermetic().map(HermeticRebuildSettings::pinned))
-        || !own.map(HermeticRebuildSettings::switches)
+    if (!lockedSettings
+            .map(HermeticRebuildSettings::parseToolchain)
+            .equals(recipe.hermetic().map(HermeticRebuildSettings::parseToolchain))
+        || !lockedSettings
+            .map(HermeticRebuildSettings::switches)
             .equals(recipe.hermetic().map(HermeticRebuildSettings::switches))) {
-      throw file.invalidPin("has other hermetic pins than the source");
+      throw recipeFile.invalidPin("has other hermetic pins than the source");
     }
-    if (own.isPresent()) {
-      builds
-          .withHermeticToolchain(own.get().pinned(), own.get().epoch())
+    if (lockedSettings.isPresent()) {
+      rebuilder
+          .withHermeticToolchain(
+              lockedSettings.get().parseToolchain(), lockedSettings.get().epoch())
           .checkUntrustedTools(
-              source.with(new PackagePins(List.of(), own.get().switches())),
-              recipe.exactTools(stated.file()),
+              source.with(new PackagePins(List.of(), lockedSettings.get().switches())),
+              recipe.toExactToolSelection(request.file()),
               Set.of(),
               BuildVariant.NONE);
       return;
     }
-    PublisherBuildSettings imitation = recipe.imitation();
-    for (String name : imitation.switches()) {
-      if (!needs.findExtensionFlags().contains(name)) {
-        throw file.invalidPin("the source has no switch " + name);
+    PublisherBuildSettings publisherSettings = recipe.imitation();
+    for (String flag : publisherSettings.switches()) {
+      if (!sourceScanner.findExtensionFlags().contains(flag)) {
+        throw recipeFile.invalidPin("the source has no switch " + flag);
       }
     }
-    if (imitation.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
+    if (publisherSettings.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
         && !source.buildSystem().backend().startsWith("setuptools")) {
-      throw file.invalidPin(
+      throw recipeFile.invalidPin(
           "runs setup.py, and the source's build backend is " + source.buildSystem().backend());
     }
-    if (!imitation.mypyc().isEmpty() && !wheel.facts().hasMachineCode()) {
-      throw file.invalidPin("runs mypyc for a wheel without machine code");
+    if (!publisherSettings.mypyc().isEmpty() && !wheel.properties().hasMachineCode()) {
+      throw recipeFile.invalidPin("runs mypyc for a wheel without machine code");
     }
-    for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
-      List<CondaPackage> extra =
-          builds.toolchainProvider().findUnneeded(compilers, List.of(), CachePolicy.USE);
-      if (!extra.isEmpty()) {
-        throw file.invalidPin(
-            "its compilers do not need conda-forge's " + extra.getFirst().displayName());
+    for (PinnedToolchain toolchain : recipe.toolchain().stream().toList()) {
+      List<CondaPackage> unneededPackages =
+          rebuilder.toolchainProvider().findUnneeded(toolchain, List.of(), CachePolicy.USE);
+      if (!unneededPackages.isEmpty()) {
+        throw recipeFile.invalidPin(
+            "its compilers do not need conda-forge's " + unneededPackages.getFirst().displayName());
       }
     }
-    imitation.check(
-        recipe.toolchain().map(builds::withToolchain).orElse(builds),
+    publisherSettings.validateBuildTools(
+        recipe.toolchain().map(rebuilder::withToolchain).orElse(rebuilder),
         source,
-        listing,
-        recipe.exactTools(stated.file()));
+        sdistListing,
+        recipe.toExactToolSelection(request.file()));
   }
 }

@@ -5,6 +5,6 @@ import org.asaman.proof.recipe.RebuildRecipe;
 
 /// One recipe with what it gave.
 ///
-/// @param leftOut the tools that the wheel names, and that it was built without
+/// @param omittedTools the tools that the wheel names, and that it was built without
 record RebuildRecipeWithResult(
-    RebuildRecipe recipe, RebuildComparisonResult judged, List<String> leftOut) {}
+    RebuildRecipe recipe, RebuildComparisonResult comparison, List<String> omittedTools) {}

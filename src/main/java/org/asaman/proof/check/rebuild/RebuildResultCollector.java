@@ -22,115 +22,126 @@ import org.asaman.proof.recipe.RebuiltWheelInfo;
 
 /// How far the work on one wheel came. Its result says so, even if a step fails.
 final class RebuildResultCollector {
-  final WheelToVerify original;
-  final PublishedDistributionFetcher hostedWheels;
-  private final long began = System.nanoTime();
-  Optional<InspectedPublishedWheel> asked = Optional.empty();
-  Optional<Instant> uploaded = Optional.empty();
+  final WheelToVerify wheelToVerify;
+  final PublishedDistributionFetcher fetcher;
+  private final long startNanos = System.nanoTime();
+  Optional<InspectedPublishedWheel> inspectedWheel = Optional.empty();
+  Optional<Instant> uploadTime = Optional.empty();
   Optional<EstimatedWheelBuildDate> buildDate = Optional.empty();
-  boolean published = true;
-  int tries;
-  Optional<String> unstableRust = Optional.empty();
-  Optional<String> image = Optional.empty();
+  boolean matchesIndex = true;
+  int attemptCount;
+  Optional<String> unstableRustNote = Optional.empty();
+  Optional<String> suggestedImage = Optional.empty();
 
   /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
-  Optional<String> olderPython = Optional.empty();
+  Optional<String> suggestedOlderPython = Optional.empty();
 
-  RebuildResultCollector(WheelToVerify original, PublishedDistributionFetcher hostedWheels) {
-    this.original = original;
-    this.hostedWheels = hostedWheels;
+  RebuildResultCollector(WheelToVerify wheelToVerify, PublishedDistributionFetcher fetcher) {
+    this.wheelToVerify = wheelToVerify;
+    this.fetcher = fetcher;
   }
 
   Optional<Instant> lockedTime() {
-    return original instanceof WheelToVerify.Published listed
-        ? listed.lockedTime()
+    return wheelToVerify instanceof WheelToVerify.Published publishedWheel
+        ? publishedWheel.lockedTime()
         : Optional.empty();
   }
 
   /// What is said where there is nothing to compare.
-  WheelVerificationResult failed(Problem problem) {
-    if (problem instanceof Problem.BadInterpreter && original instanceof WheelToVerify.ByRecipe) {
+  WheelVerificationResult createFailureResult(Problem problem) {
+    if (problem instanceof Problem.BadInterpreter
+        && wheelToVerify instanceof WheelToVerify.ByRecipe) {
       throw new AsamanException(problem);
     }
-    VerificationErrorClassification failure = VerificationErrorClassification.of(problem);
+    VerificationErrorClassification failure = VerificationErrorClassification.classify(problem);
     MismatchOrFailureCause cause = failure.cause();
-    boolean other = failure.contradicts();
-    published &= !(other && original instanceof WheelToVerify.Published);
+    boolean differs = failure.isIntegrityFailure();
+    matchesIndex &= !(differs && wheelToVerify instanceof WheelToVerify.Published);
     List<String> lines = new ArrayList<>(ProblemFormatter.lines(problem));
-    olderPython
+    suggestedOlderPython
         .filter(_ ->
             cause == MismatchOrFailureCause.BUILD_FAILS || cause == MismatchOrFailureCause.NO_TOOLS)
-        .ifPresent(minor ->
+        .ifPresent(pythonVersion ->
             lines.set(
-                0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
-    unstableRust
+                0,
+                lines.getFirst()
+                    + "; it is older than your Python, so "
+                    + formatPythonInstallHint(pythonVersion)));
+    unstableRustNote
         .filter(_ -> cause == MismatchOrFailureCause.BUILD_FAILS)
-        .ifPresent(why -> lines.set(0, lines.getFirst() + "; " + why));
-    buildDate.flatMap(EstimatedWheelBuildDate::remark).ifPresent(lines::add);
-    return notCompared(cause, other, lines);
+        .ifPresent(note -> lines.set(0, lines.getFirst() + "; " + note));
+    buildDate.flatMap(EstimatedWheelBuildDate::describeUncertainty).ifPresent(lines::add);
+    return createNotComparedResult(cause, differs, lines);
   }
 
-  static String howToGet(String minor) {
-    return "run uv python install " + minor + " (if you pass --python, name that one too)";
+  static String formatPythonInstallHint(String pythonVersion) {
+    return "run uv python install " + pythonVersion + " (if you pass --python, name that one too)";
   }
 
-  WheelVerificationResult notCompared(
-      MismatchOrFailureCause cause, boolean isOther, List<String> lines) {
-    boolean other = isOther;
+  WheelVerificationResult createNotComparedResult(
+      MismatchOrFailureCause cause, boolean isKnownToDiffer, List<String> lines) {
+    boolean differs = isKnownToDiffer;
     List<String> remarks = new ArrayList<>();
-    if (original instanceof WheelToVerify.OnDisk file) {
-      Optional<String> own = Optional.of(file.digest().hash());
+    if (wheelToVerify instanceof WheelToVerify.OnDisk file) {
+      Optional<String> localSha256 = Optional.of(file.digest().hash());
       // Whether it is the published one needs no source to be told.
       try {
-        Optional<String> hosted = hostedWheels.sha256(file);
-        if (!hosted.equals(own)) {
-          published = false;
-          remarks.add(WheelPublicationInfo.mismatch(hosted));
-          other = other || hosted.isPresent();
+        Optional<String> publishedSha256 = fetcher.findExpectedSha256(file);
+        if (!publishedSha256.equals(localSha256)) {
+          matchesIndex = false;
+          remarks.add(WheelPublicationInfo.formatMismatchMessage(publishedSha256));
+          differs = differs || publishedSha256.isPresent();
         }
       } catch (AsamanException _) {
         // The index does not answer, which is told.
       }
     }
     remarks.addAll(lines);
-    return result(
+    return createResult(
         WheelToSdistStageResult.of(
-            original.release(),
-            other ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+            wheelToVerify.release(),
+            differs ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
             List.of(cause),
             remarks,
             List.of()),
         Optional.empty());
   }
 
-  WheelVerificationResult result(
-      WheelToSdistStageResult outcome, Optional<RebuildRecipeWithResult> nearest) {
-    nearest.ifPresent(found -> hostedWheels.store().indexBySha256(found.judged().made().digest()));
-    DistributionFileId artifact =
-        asked
+  WheelVerificationResult createResult(
+      WheelToSdistStageResult outcome, Optional<RebuildRecipeWithResult> closestRebuild) {
+    closestRebuild.ifPresent(
+        rebuild -> fetcher.store().indexBySha256(rebuild.comparison().rebuiltWheel().digest()));
+    DistributionFileId fileId =
+        inspectedWheel
             .map(wheel -> DistributionFileId.of(wheel.name(), wheel.digest().hash()))
             .orElseGet(() ->
-                switch (original) {
+                switch (wheelToVerify) {
                   case WheelToVerify.Published wheel ->
                       DistributionFileId.of(wheel.name(), wheel.sha256());
                   case WheelToVerify.OnDisk wheel -> DistributionFileId.of(wheel.name(), "");
-                  case WheelToVerify.ByRecipe _ -> DistributionFileId.of(original.release());
+                  case WheelToVerify.ByRecipe _ -> DistributionFileId.of(wheelToVerify.release());
                 });
-    return WheelVerificationResult.of(artifact, outcome)
-        .with(
+    return WheelVerificationResult.of(fileId, outcome)
+        .withPublication(
             new WheelPublicationInfo(
-                published
+                matchesIndex
                     ? WheelPublicationInfo.Status.PUBLISHED
                     : WheelPublicationInfo.Status.ALTERED,
-                asked.filter(_ -> published).flatMap(wheel -> hostedWheels.publisher(wheel.name())),
-                uploaded))
-        .with(
+                inspectedWheel
+                    .filter(_ -> matchesIndex)
+                    .flatMap(wheel -> fetcher.findPublisher(wheel.name())),
+                uploadTime))
+        .withLocalRebuild(
             new LocalRebuildSummary(
-                asked.flatMap(wheel -> wheel.facts().generator()).map(Object::toString).orElse(""),
-                nearest.map(RebuildRecipeWithResult::recipe),
-                nearest.map(found -> RebuiltWheelInfo.of(found.judged().made())),
-                image,
-                tries,
-                Duration.ofNanos(System.nanoTime() - began)));
+                inspectedWheel
+                    .flatMap(wheel -> wheel.properties().generator())
+                    .map(Object::toString)
+                    .orElse(""),
+                closestRebuild.map(RebuildRecipeWithResult::recipe),
+                closestRebuild.map(
+                    rebuild -> RebuiltWheelInfo.of(rebuild.comparison().rebuiltWheel())),
+                suggestedImage,
+                attemptCount,
+                Duration.ofNanos(System.nanoTime() - startNanos)));
   }
 }

@@ -26,58 +26,68 @@ final class RebuildToDefaultBuildComparer {
   /// Builds with the declared backend too, and makes a note of each file that it installs
   /// differently.
   ///
-  /// @param found what the wheel has against its rebuild. Machine code that only looks like the
-  ///   rebuild need not equal this build
-  static List<VerificationFinding> notes(
-      WheelRebuildContext task,
+  /// @param existingFindings what the wheel has against its rebuild. Machine code that only looks
+  ///   like the rebuild need not equal this build
+  static List<VerificationFinding> findDifferences(
+      WheelRebuildContext context,
       RebuildRecipeWithResult rebuild,
-      List<VerificationFinding> found,
-      PublishedWheelRebuilder builds)
+      List<VerificationFinding> existingFindings,
+      PublishedWheelRebuilder rebuilder)
       throws InterruptedException {
     RebuildRecipe recipe = rebuild.recipe();
-    PublisherBuildSettings way = recipe.imitation();
-    if (way.equals(way.asInstaller())) {
+    PublisherBuildSettings publisherSettings = recipe.imitation();
+    if (publisherSettings.equals(publisherSettings.withInstallerDefaults())) {
       return List.of();
     }
-    PublishedWheelRebuilder.RebuiltWheel made = rebuild.judged().made();
-    DiskCacheStore store = builds.store();
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = rebuild.comparison().rebuiltWheel();
+    DiskCacheStore cache = rebuilder.store();
     try {
 
-      PublishedWheelRebuilder.RebuiltWheel usual =
-          (way.switches().isEmpty() && way.mypyc().isEmpty()
-                  ? way.asInstaller()
-                  : way.asInstaller().withoutRepair())
+      PublishedWheelRebuilder.RebuiltWheel defaultWheel =
+          (publisherSettings.switches().isEmpty() && publisherSettings.mypyc().isEmpty()
+                  ? publisherSettings.withInstallerDefaults()
+                  : publisherSettings.withInstallerDefaults().withoutRepair())
               .build(
-                  builds,
-                  task.source(),
-                  task.listing(),
-                  recipe.versions(Instant.now()),
-                  task.crates().upload(),
+                  rebuilder,
+                  context.source(),
+                  context.sdistListing(),
+                  recipe.toVersionPinnedToolSelection(Instant.now()),
+                  context.crateCutoffs().uploadTime(),
                   recipe.compilation());
-      Set<String> optional = new HashSet<>();
-      if (way.choosesModules()) {
-        Stream.of(made, usual)
-            .forEach(one ->
-                optional.addAll(
-                    WheelArchiveProperties.of(store.verifiedPath(one.digest())).machineCode()));
+      Set<String> optionalExtensions = new HashSet<>();
+      if (publisherSettings.customizesExtensionModules()) {
+        Stream.of(rebuiltWheel, defaultWheel)
+            .forEach(wheel ->
+                optionalExtensions.addAll(
+                    WheelArchiveProperties.read(cache.verifiedPath(wheel.digest()))
+                        .machineCodePaths()));
       }
       return WheelByDigestComparer.compare(
-              WheelName.parse(made.fileName()), made.digest(), usual, task.judge().source(), store)
+              WheelName.parse(rebuiltWheel.fileName()),
+              rebuiltWheel.digest(),
+              defaultWheel,
+              context.comparer().source(),
+              cache)
           .stream()
-          .filter(one -> one.rule() != FindingType.SHARED_DESTINATION)
-          .filter(one ->
-              one.rule() != FindingType.OTHER_COMPILER
-                  || found.stream()
-                      .noneMatch(other ->
-                          other.rule() == one.rule() && other.member().equals(one.member())))
+          .filter(finding -> finding.type() != FindingType.SHARED_DESTINATION)
+          .filter(finding ->
+              finding.type() != FindingType.OTHER_COMPILER
+                  || existingFindings.stream()
+                      .noneMatch(existingFinding ->
+                          existingFinding.type() == finding.type()
+                              && existingFinding.path().equals(finding.path())))
           // The source offers these modules as a choice, and they decide the wheel's layout.
-          .filter(one ->
-              !(optional.contains(one.member()) && one.published() != one.expected())
-                  && !(way.choosesModules() && one.rule() == FindingType.WHEEL_TAGS))
-          .map(one ->
-              one.as(FindingType.OTHER_RECIPE)
-                  .naming(Optional.empty())
-                  .identified(one.identity().filter(_ -> !one.isMachineCode()))
+          .filter(finding ->
+              !(optionalExtensions.contains(finding.path())
+                      && finding.existsInPublished() != finding.existsInReference())
+                  && !(publisherSettings.customizesExtensionModules()
+                      && finding.type() == FindingType.WHEEL_TAGS))
+          .map(finding ->
+              finding
+                  .withType(FindingType.OTHER_RECIPE)
+                  .withHeadlineDetail(Optional.empty())
+                  .withFingerprint(
+                      finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
                   .asNote())
           .toList();
     } catch (AsamanException e) {
@@ -85,10 +95,10 @@ final class RebuildToDefaultBuildComparer {
         throw e;
       }
       return List.of(
-          VerificationFinding.of(FindingType.OTHER_RECIPE, made.fileName())
-              .naming(
+          VerificationFinding.of(FindingType.OTHER_RECIPE, rebuiltWheel.fileName())
+              .withHeadlineDetail(
                   new FindingHeadlineDetail.Remark(
-                      FindingCollector.shown(ProblemFormatter.oneLine(e.problem()))))
+                      FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(e.problem()))))
               .asNote());
     }
   }

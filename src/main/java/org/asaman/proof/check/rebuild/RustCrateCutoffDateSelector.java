@@ -20,65 +20,76 @@ import org.asaman.proof.tree.WheelFileTree;
 /// upload. A module never chooses, or its publisher could bring in an old release of their own
 /// crate.
 ///
-/// @param upload as the user, the index or the lock states it; without one, crates are the newest
-record RustCrateCutoffDateSelector(CargoFilePaths cargo, Optional<Instant> upload) {
-  private static final int MOST_NAMED = 5;
+/// @param uploadTime as the user, the index or the lock states it; without one, crates are the
+///   newest
+record RustCrateCutoffDateSelector(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
+  private static final int MAX_REPORTED_CRATES = 5;
 
   /// A crate may have had a release between the publisher's build and the upload.
-  Optional<Instant> dayBefore() {
-    return upload.map(time -> time.minus(Duration.ofDays(1)));
+  Optional<Instant> dayBeforeUpload() {
+    return uploadTime.map(time -> time.minus(Duration.ofDays(1)));
   }
 
   /// The published crates of which Cargo chose another version. Rust's own library names some too.
-  static List<String> others(List<String> published, List<String> rebuilt, List<String> chosen) {
-    Set<String> names =
-        chosen.stream().map(RustCrateCutoffDateSelector::name).collect(Collectors.toSet());
-    return published.stream()
+  static List<String> findMismatchedCrates(
+      List<String> publishedCrates, List<String> rebuiltCrates, List<String> resolvedCrates) {
+    Set<String> resolvedNames =
+        resolvedCrates.stream()
+            .map(RustCrateCutoffDateSelector::parseCrateName)
+            .collect(Collectors.toSet());
+    return publishedCrates.stream()
         .filter(crate ->
-            names.contains(name(crate)) && !chosen.contains(crate) && !rebuilt.contains(crate))
+            resolvedNames.contains(parseCrateName(crate))
+                && !resolvedCrates.contains(crate)
+                && !rebuiltCrates.contains(crate))
         .toList();
   }
 
-  private static String name(String crate) {
+  private static String parseCrateName(String crate) {
     return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
   /// Makes a finding of each unproven module that names one of these crates.
-  static RebuildComparisonResult marked(
-      RebuildComparisonResult judged, List<String> others, InspectedPublishedWheel wheel) {
-    if (others.isEmpty()) {
-      return judged;
+  static RebuildComparisonResult flagMismatchedCrates(
+      RebuildComparisonResult comparison,
+      List<String> mismatchedCrates,
+      InspectedPublishedWheel wheel) {
+    if (mismatchedCrates.isEmpty()) {
+      return comparison;
     }
     try (WheelFileTree files = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-      return judged.with(
-          judged.members().stream()
-              .map(one -> one.isMachineCode() ? marked(one, others, files) : one)
+      return comparison.withFindings(
+          comparison.findings().stream()
+              .map(finding ->
+                  finding.isUnprovenMachineCode()
+                      ? flagMismatchedCrates(finding, mismatchedCrates, files)
+                      : finding)
               .sorted(VerificationFinding.WORST_FIRST)
               .toList(),
           List.of());
     }
   }
 
-  private static VerificationFinding marked(
-      VerificationFinding module, List<String> others, WheelFileTree files) {
-    String named =
+  private static VerificationFinding flagMismatchedCrates(
+      VerificationFinding finding, List<String> mismatchedCrates, WheelFileTree files) {
+    String crateList =
         files
-            .content(module.member(), RebuiltMachineCodeRules.MOST_BYTES)
+            .readBytes(finding.path(), RebuiltMachineCodeRules.MAX_BINARY_BYTES)
             .flatMap(ElfCompilerInfo::of)
             .stream()
-            .flatMap(traces -> traces.crateVersions().stream())
-            .filter(others::contains)
-            .limit(MOST_NAMED)
+            .flatMap(compilerInfo -> compilerInfo.crateVersions().stream())
+            .filter(mismatchedCrates::contains)
+            .limit(MAX_REPORTED_CRATES)
             .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
             .collect(Collectors.joining(", "));
-    return named.isEmpty()
-        ? module
-        : FindingCollector.identify(
-            module
-                .as(FindingType.CRATE_VERSION)
-                .naming(new FindingHeadlineDetail.Declaration(named)),
+    return crateList.isEmpty()
+        ? finding
+        : FindingCollector.attachFingerprint(
+            finding
+                .withType(FindingType.CRATE_VERSION)
+                .withHeadlineDetail(new FindingHeadlineDetail.ChangedDeclaration(crateList)),
             files,
-            module.member(),
+            finding.path(),
             Optional.empty());
   }
 }

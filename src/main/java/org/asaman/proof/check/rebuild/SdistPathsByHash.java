@@ -10,8 +10,8 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 
 /// What the files of an sdist hold.
 ///
-/// @param paths of the files that hold the same, by its SHA-256
-record SdistPathsByHash(Map<String, Set<String>> paths) {
+/// @param pathsBySha256 of the files that hold the same, by its SHA-256
+record SdistPathsByHash(Map<String, Set<String>> pathsBySha256) {
 
   static SdistPathsByHash of(SdistFileListing listing) {
     return new SdistPathsByHash(
@@ -21,14 +21,14 @@ record SdistPathsByHash(Map<String, Set<String>> paths) {
   }
 
   /// Whether some file holds that, wherever it is.
-  boolean has(String sha256) {
-    return paths.containsKey(sha256);
+  boolean containsHash(String sha256) {
+    return pathsBySha256.containsKey(sha256);
   }
 
   /// The folders of the sdist in which a file of that path holds that: what is installed as
   /// `tool/core.py` may be `src/tool/core.py`, where `src/` is the folder.
-  Set<String> roots(String sha256, String path) {
-    return paths.getOrDefault(sha256, Set.of()).stream()
+  Set<String> findSourceRoots(String sha256, String path) {
+    return pathsBySha256.getOrDefault(sha256, Set.of()).stream()
         .filter(file -> ("/" + file).endsWith("/" + path))
         .map(file -> file.substring(0, file.length() - path.length()))
         .collect(toSet());

@@ -19,38 +19,39 @@ enum SetuptoolsMetadataStyle {
   COMPACT("wheel==0.44.0");
 
   /// A requirement for a tool that writes this style.
-  final String pin;
+  final String toolRequirement;
 
-  SetuptoolsMetadataStyle(String pin) {
-    this.pin = pin;
+  SetuptoolsMetadataStyle(String toolRequirement) {
+    this.toolRequirement = toolRequirement;
   }
 
   /// Empty if nothing points to other tools than the default ones.
-  static Optional<SetuptoolsMetadataStyle> of(
+  static Optional<SetuptoolsMetadataStyle> detect(
       BuildBackendNameAndVersion generator, String metadata, Set<String> paths) {
     PackageMetadataHeaders headers =
         PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
-    if (generator.usesInstalledWheel()) {
-      List<String> requires = headers.values("Requires-Dist");
-      if (requires.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {
+    if (generator.usesInstalledWheelPackage()) {
+      List<String> requirements = headers.values("Requires-Dist");
+      if (requirements.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {
         return Optional.of(PARENTHESES);
       }
       return Optional.of(COMPACT)
-          .filter(_ -> requires.stream().anyMatch(text -> text.matches("[^ ;<>=!~]++[;<>=!~].*")));
+          .filter(
+              _ -> requirements.stream().anyMatch(text -> text.matches("[^ ;<>=!~]++[;<>=!~].*")));
     }
-    boolean placeholders =
+    boolean hasPlaceholders =
         metadata.endsWith("\n\n\n")
             || headers.fields().stream().anyMatch(field -> field.value().equals(" UNKNOWN"));
-    if (!generator.name().equals("bdist_wheel") || !placeholders) {
+    if (!generator.name().equals("bdist_wheel") || !hasPlaceholders) {
       return Optional.empty();
     }
-    boolean unlisted =
+    boolean hasUnlistedLicense =
         headers.values("License-File").isEmpty()
             && paths.stream().anyMatch(path -> path.contains(".dist-info/LICEN"));
-    return Optional.of(unlisted ? NO_LICENSE_FIELD : PLACEHOLDERS);
+    return Optional.of(hasUnlistedLicense ? NO_LICENSE_FIELD : PLACEHOLDERS);
   }
 
-  boolean isOfOldSetuptools() {
+  boolean indicatesOldSetuptools() {
     return this == NO_LICENSE_FIELD || this == PLACEHOLDERS;
   }
 }

@@ -30,74 +30,78 @@ import org.asaman.proof.tree.FileContentClassifier;
 /// agree with itself to be compared.
 ///
 /// @param generator what wrote it, from the `Generator` of WHEEL
-/// @param times of the members, in seconds since 1970, as if they were in UTC
-/// @param modes the permission bits of each file, by path
+/// @param timestamps of the members, in seconds since 1970, as if they were in UTC
+/// @param modesByPath the permission bits of each file, by path
 /// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
-/// @param files the SHA-256 of each, by path
-/// @param machineCode the files that are ELF, whatever their names, and the libraries of other
+/// @param sha256ByPath the SHA-256 of each, by path
+/// @param machineCodePaths the files that are ELF, whatever their names, and the libraries of other
 ///   systems
 record WheelArchiveProperties(
     Optional<BuildBackendNameAndVersion> generator,
-    Optional<SetuptoolsMetadataStyle> style,
-    SortedSet<Long> times,
-    SortedMap<String, Integer> modes,
+    Optional<SetuptoolsMetadataStyle> metadataStyle,
+    SortedSet<Long> timestamps,
+    SortedMap<String, Integer> modesByPath,
     int zipSystem,
-    SortedMap<String, String> files,
-    Set<String> machineCode) {
+    SortedMap<String, String> sha256ByPath,
+    Set<String> machineCodePaths) {
 
-  private static final int MOST_TEXT = 16 << 20;
-  private static final int MOST_METADATA = 1 << 20;
+  private static final int MAX_WHEEL_FILE_BYTES = 16 << 20;
+  private static final int MAX_METADATA_BYTES = 1 << 20;
 
-  private static final Pattern MACHINE_CODE =
+  private static final Pattern LIBRARY_SUFFIX_PATTERN =
       Pattern.compile("\\.(so|pyd|dll|dylib)(\\.[0-9.]+)?$");
 
   /// The SHA-256 of a file; empty if there is no such file.
   String sha256(String path) {
-    return files.getOrDefault(path, "");
+    return sha256ByPath.getOrDefault(path, "");
   }
 
-  static WheelArchiveProperties of(Path wheel) {
+  static WheelArchiveProperties read(Path wheel) {
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
-      List<ZipMember> members = archive.members().stream().filter(m -> !m.isDirectory()).toList();
-      SortedMap<String, String> files = new TreeMap<>();
-      SortedMap<String, Integer> modes = new TreeMap<>();
-      Set<String> machineCode = new TreeSet<>();
+      List<ZipMember> members =
+          archive.members().stream().filter(entry -> !entry.isDirectory()).toList();
+      SortedMap<String, String> sha256ByPath = new TreeMap<>();
+      SortedMap<String, Integer> modesByPath = new TreeMap<>();
+      Set<String> machineCodePaths = new TreeSet<>();
       for (ZipMember member : members) {
-        modes.put(member.name(), member.unixMode() & 0777);
+        modesByPath.put(member.name(), member.unixMode() & 0777);
         try (InputStream in = new BufferedInputStream(archive.read(member))) {
           in.mark(4);
           if (FileContentClassifier.isElf(in.readNBytes(4)) || hasLibraryName(member.name())) {
-            machineCode.add(member.name());
+            machineCodePaths.add(member.name());
           }
           in.reset();
-          files.put(member.name(), Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash());
+          sha256ByPath.put(
+              member.name(), Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash());
         }
       }
       Optional<BuildBackendNameAndVersion> generator =
-          BuildBackendNameAndVersion.of(text(archive, "WHEEL", MOST_TEXT));
-      String metadata = text(archive, "METADATA", MOST_METADATA);
+          BuildBackendNameAndVersion.parse(
+              readDistInfoFile(archive, "WHEEL", MAX_WHEEL_FILE_BYTES));
+      String metadata = readDistInfoFile(archive, "METADATA", MAX_METADATA_BYTES);
       return new WheelArchiveProperties(
           generator,
-          generator.flatMap(tool -> SetuptoolsMetadataStyle.of(tool, metadata, files.keySet())),
+          generator.flatMap(
+              tool -> SetuptoolsMetadataStyle.detect(tool, metadata, sha256ByPath.keySet())),
           members.stream()
               .map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC))
               .collect(Collectors.toCollection(TreeSet::new)),
-          modes,
+          modesByPath,
           members.stream().allMatch(member -> member.createSystem() == 0) ? 0 : 3,
-          files,
-          machineCode);
+          sha256ByPath,
+          machineCodePaths);
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }
   }
 
-  Optional<Long> lastTime() {
-    return times.isEmpty() ? Optional.empty() : Optional.of(times.last());
+  Optional<Long> latestTimestamp() {
+    return timestamps.isEmpty() ? Optional.empty() : Optional.of(timestamps.last());
   }
 
   /// The permission bits that most modules have.
-  int usualMode() {
-    return modes.entrySet().stream()
+  int mostCommonModuleMode() {
+    return modesByPath.entrySet().stream()
         .filter(file -> file.getKey().endsWith(".py"))
         .map(Map.Entry::getValue)
         .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()))
@@ -109,22 +113,23 @@ record WheelArchiveProperties(
   }
 
   static boolean hasLibraryName(String path) {
-    return MACHINE_CODE.matcher(path).find();
+    return LIBRARY_SUFFIX_PATTERN.matcher(path).find();
   }
 
   boolean hasMachineCode() {
-    return !machineCode.isEmpty();
+    return !machineCodePaths.isEmpty();
   }
 
   /// A file of `.dist-info`; empty if there is none.
-  private static String text(ZipArchive archive, String name, int most) throws IOException {
+  private static String readDistInfoFile(ZipArchive archive, String name, int maxBytes)
+      throws IOException {
     Optional<ZipMember> member = WheelMetadataReader.findDistInfoFile(archive, name);
     if (member.isEmpty()) {
       return "";
     }
 
     try (InputStream in = archive.read(member.get())) {
-      return new String(in.readNBytes(most), StandardCharsets.UTF_8);
+      return new String(in.readNBytes(maxBytes), StandardCharsets.UTF_8);
     }
   }
 }

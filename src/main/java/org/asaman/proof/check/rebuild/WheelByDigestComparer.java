@@ -21,26 +21,28 @@ public final class WheelByDigestComparer {
   /// All that they install differently: findings, notes and machine code.
   public static List<VerificationFinding> compare(
       WheelName name,
-      Digest published,
-      PublishedWheelRebuilder.RebuiltWheel built,
+      Digest publishedDigest,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
       Supplier<StaticallyAnalyzedProject> source,
-      DiskCacheStore store) {
-    try (ScratchFolder folder = store.createScratchFolder("compare")) {
+      DiskCacheStore cache) {
+    try (ScratchFolder scratchDirectory = cache.createScratchFolder("compare")) {
       InspectedPublishedWheel wheel =
-          InspectedPublishedWheel.of(published, name, folder.resolve("published"), store);
+          InspectedPublishedWheel.inspect(
+              publishedDigest, name, scratchDirectory.resolve("published"), cache);
       return new PublishedToRebuiltWheelComparer(
-              store, wheel, new SdistPathsByHash(Map.of()), source)
-          .judge(built).members().stream()
-              .filter(one -> one.isNote() || one.concern().result() != WheelMatchLevel.REPACKED)
+              cache, wheel, new SdistPathsByHash(Map.of()), source)
+          .compare(rebuiltWheel).findings().stream()
+              .filter(finding ->
+                  finding.isNote() || finding.category().matchLevel() != WheelMatchLevel.REPACKED)
               .toList();
     }
   }
 
   /// The versions of the backend that a wheel says it was written by.
-  public static List<String> hintedTools(Path wheel, PyprojectBuildSystem system) {
-    return WheelArchiveProperties.of(wheel)
+  public static List<String> readBackendRequirements(Path wheel, PyprojectBuildSystem buildSystem) {
+    return WheelArchiveProperties.read(wheel)
         .generator()
-        .map(one -> one.pins(system))
+        .map(backend -> backend.toBuildRequirements(buildSystem))
         .orElse(List.of());
   }
 }

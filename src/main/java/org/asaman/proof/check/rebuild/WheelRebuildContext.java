@@ -4,32 +4,43 @@ import java.util.Optional;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.Guess;
+import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.RecipeGuess;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.recipe.RebuildCompilerSettings;
 
 /// What is known of a wheel before it is built.
 record WheelRebuildContext(
-    PublishedDistributionFetcher.Files files,
+    PublishedDistributionFetcher.WheelAndSdist publishedFiles,
     SourcePackage source,
-    SdistFileListing listing,
-    RustCrateCutoffDateSelector crates,
-    PublishedToRebuiltWheelComparer judge) {
+    SdistFileListing sdistListing,
+    RustCrateCutoffDateSelector crateCutoffs,
+    PublishedToRebuiltWheelComparer comparer) {
 
   PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds, Guess guess, Optional<RebuildCompilerSettings> compilation)
+      PublishedWheelRebuilder rebuilder,
+      RecipeGuess guess,
+      Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
     return guess
-        .imitation()
-        .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
+        .publisherSettings()
+        .build(
+            rebuilder,
+            source,
+            sdistListing,
+            guess.tools(),
+            crateCutoffs.uploadTime(),
+            compilerSettings);
   }
 
   PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds, WheelToVerify.ByRecipe stated) throws InterruptedException {
-    new RebuildRecipeValidator(source, listing, judge.hosted()).require(stated, builds);
-    return stated
+      PublishedWheelRebuilder rebuilder, WheelToVerify.ByRecipe request)
+      throws InterruptedException {
+    new RebuildRecipeValidator(source, sdistListing, comparer.publishedWheel())
+        .validate(request, rebuilder);
+    return request
         .recipe()
-        .build(builds, source, listing, stated.recipe().exactTools(stated.file()));
+        .build(
+            rebuilder, source, sdistListing, request.recipe().toExactToolSelection(request.file()));
   }
 }

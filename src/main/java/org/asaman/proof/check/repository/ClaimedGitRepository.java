@@ -12,21 +12,22 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.GitRepositoryCheckResult.ClaimedBy;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// A repository, and who says that a release comes from it.
 ///
-/// @param commit the one that an attestation names
-record ClaimedGitRepository(GitRemote remote, ClaimedBy by, Optional<String> commit) {
-  ClaimedGitRepository(GitRemote remote, ClaimedBy by) {
-    this(remote, by, Optional.empty());
+/// @param attestedCommit the one that an attestation names
+record ClaimedGitRepository(
+    GitRemote remote, RepositoryUrlSource claimedBy, Optional<String> attestedCommit) {
+  ClaimedGitRepository(GitRemote remote, RepositoryUrlSource claimedBy) {
+    this(remote, claimedBy, Optional.empty());
   }
 
-  private static final Pattern LINK = Pattern.compile("https?://[\\w./~-]{1,200}(?<!\\.)");
+  private static final Pattern URL_PATTERN = Pattern.compile("https?://[\\w./~-]{1,200}(?<!\\.)");
 
   /// Labels of links, the most telling first. Funding links often lead to another project.
-  private static final List<Pattern> LABELS =
+  private static final List<Pattern> URL_LABEL_PATTERNS =
       Stream.of(
               "(github|gitlab|git)?(sources?(code)?|repo(sitory)?|code)?",
               "home(page)?",
@@ -35,23 +36,26 @@ record ClaimedGitRepository(GitRemote remote, ClaimedBy by, Optional<String> com
           .toList();
 
   /// That of the attestation, then that of the metadata, as far as they are on known hosts.
-  static List<ClaimedGitRepository> of(
-      Optional<PublisherAttestation> attestation, List<String> links, GitHostAllowlist hosts) {
+  static List<ClaimedGitRepository> findClaims(
+      Optional<PublisherAttestation> attestation,
+      List<String> metadataUrls,
+      GitHostAllowlist allowedHosts) {
     Map<String, ClaimedGitRepository> claims = new LinkedHashMap<>();
     Stream.of(
             attestation
                 .flatMap(PublisherAttestation::repository)
-                .flatMap(hosts::toRepositoryUrl)
-                .map(address ->
+                .flatMap(allowedHosts::toRepositoryUrl)
+                .map(repositoryUrl ->
                     new ClaimedGitRepository(
-                        GitRemote.fromPackage(address),
-                        ClaimedBy.ATTESTATION,
+                        GitRemote.fromPackage(repositoryUrl),
+                        RepositoryUrlSource.ATTESTATION,
                         attestation.flatMap(PublisherAttestation::commit))),
-            links.stream()
-                .flatMap(link -> hosts.toRepositoryUrl(link).stream())
+            metadataUrls.stream()
+                .flatMap(link -> allowedHosts.toRepositoryUrl(link).stream())
                 .findFirst()
-                .map(address ->
-                    new ClaimedGitRepository(GitRemote.fromPackage(address), ClaimedBy.METADATA)))
+                .map(repositoryUrl ->
+                    new ClaimedGitRepository(
+                        GitRemote.fromPackage(repositoryUrl), RepositoryUrlSource.METADATA)))
         .flatMap(Optional::stream)
         .forEach(claim -> claims.putIfAbsent(claim.remote().canonicalUrl(), claim));
     return List.copyOf(claims.values());
@@ -59,43 +63,48 @@ record ClaimedGitRepository(GitRemote remote, ClaimedBy by, Optional<String> com
 
   /// The URL fields, the likeliest repository first. A release's own description is no source: it
   /// links to anything.
-  static List<String> links(PackageMetadataHeaders metadata) {
-    return LABELS.stream().flatMap(label -> links(metadata, label)).distinct().toList();
+  static List<String> listProjectUrls(PackageMetadataHeaders metadata) {
+    return URL_LABEL_PATTERNS.stream()
+        .flatMap(label -> findUrlsWithLabel(metadata, label))
+        .distinct()
+        .toList();
   }
 
   /// The repository that a description links to, if it is the only one with the project's name.
-  static Optional<String> inDescription(String text, ProjectName project, GitHostAllowlist hosts) {
-    List<String> named =
-        LINK.matcher(text)
+  static Optional<String> findInDescription(
+      String description, ProjectName project, GitHostAllowlist allowedHosts) {
+    List<String> matchingUrls =
+        URL_PATTERN
+            .matcher(description)
             .results()
-            .flatMap(link -> hosts.toRepositoryUrl(link.group()).stream())
-            .filter(address ->
-                ProjectName.normalize(ArchiveMemberPaths.name(address))
+            .flatMap(link -> allowedHosts.toRepositoryUrl(link.group()).stream())
+            .filter(repositoryUrl ->
+                ProjectName.normalize(ArchiveMemberPaths.fileName(repositoryUrl))
                     .replaceAll("^python-|-(python|py)$", "")
                     .equals(project.value().replaceAll("^python-|-(python|py)$", "")))
             .toList();
-    return named.stream()
+    return matchingUrls.stream()
         .findFirst()
-        .filter(first -> named.stream().allMatch(first::equalsIgnoreCase));
+        .filter(firstUrl -> matchingUrls.stream().allMatch(firstUrl::equalsIgnoreCase));
   }
 
   /// The link that is labelled as the source, whatever its host.
-  static Optional<String> sourceLink(PackageMetadataHeaders metadata) {
-    return links(metadata, LABELS.getFirst()).findFirst();
+  static Optional<String> findSourceUrl(PackageMetadataHeaders metadata) {
+    return findUrlsWithLabel(metadata, URL_LABEL_PATTERNS.getFirst()).findFirst();
   }
 
-  private static Stream<String> links(PackageMetadataHeaders metadata, Pattern label) {
+  private static Stream<String> findUrlsWithLabel(PackageMetadataHeaders metadata, Pattern label) {
     return Stream.concat(
             metadata.values("Project-URL").stream(),
             Stream.of("Home-page", "Download-URL")
                 .flatMap(field -> metadata.values(field).stream().map(url -> field + "," + url)))
         .map(line -> line.split(",", 2))
-        .filter(pair ->
-            pair.length == 2
+        .filter(labelAndUrl ->
+            labelAndUrl.length == 2
                 && label
-                    .matcher(pair[0].toLowerCase(Locale.ROOT).replaceAll("[^a-z]", ""))
+                    .matcher(labelAndUrl[0].toLowerCase(Locale.ROOT).replaceAll("[^a-z]", ""))
                     .matches())
-        .map(pair -> pair[1].strip())
+        .map(labelAndUrl -> labelAndUrl[1].strip())
         .filter(url -> !url.contains("\n"));
   }
 }

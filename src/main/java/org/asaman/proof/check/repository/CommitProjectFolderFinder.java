@@ -19,77 +19,91 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 /// Finds the folders of a commit whose settings declare a release's name.
 final class CommitProjectFolderFinder {
 
-  private static final int MOST_FOLDERS = 500;
+  private static final int MAX_DIRECTORIES = 500;
 
   private final Release release;
-  private final ReleaseFilesWithGitBlobIds files;
-  private final Map<String, List<String>> byCommit = new HashMap<>();
+  private final ReleaseFilesWithGitBlobIds releaseFiles;
+  private final Map<String, List<String>> directoriesByCommit = new HashMap<>();
 
-  CommitProjectFolderFinder(Release release, ReleaseFilesWithGitBlobIds files) {
+  CommitProjectFolderFinder(Release release, ReleaseFilesWithGitBlobIds releaseFiles) {
     this.release = release;
-    this.files = files;
+    this.releaseFiles = releaseFiles;
   }
 
   /// Tests and samples count only if there is no other. Empty if code computes the name.
-  List<String> in(GitCommitTree tree) {
-    return byCommit.computeIfAbsent(tree.commit(), _ -> search(tree));
+  List<String> findProjectDirectories(GitCommitTree tree) {
+    return directoriesByCommit.computeIfAbsent(tree.commit(), _ -> search(tree));
   }
 
   private List<String> search(GitCommitTree tree) {
-    CommitFileTree.some(tree, "", StaticallyAnalyzedProject.USUAL_FILES, files)
-        .prefetch(StaticallyAnalyzedProject.USUAL_FILES);
-    CommitFileTree top = CommitFileTree.some(tree, "", StaticallyAnalyzedProject.SETTINGS, files);
-    if (top.paths().stream().anyMatch(top::isInRelease) && declares(top)) {
+    CommitFileTree.ofSelectedFiles(
+            tree, "", StaticallyAnalyzedProject.FILES_TO_PREFETCH, releaseFiles)
+        .prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
+    CommitFileTree rootConfigFiles =
+        CommitFileTree.ofSelectedFiles(
+            tree, "", StaticallyAnalyzedProject.PROJECT_FILE_NAMES, releaseFiles);
+    if (rootConfigFiles.paths().stream().anyMatch(rootConfigFiles::isPublishedUnchanged)
+        && declaresProjectName(rootConfigFiles)) {
       return List.of("");
     }
-    Map<String, List<GitCommitTree.Entry>> settings = new TreeMap<>();
+    Map<String, List<GitCommitTree.Entry>> configFilesByDirectory = new TreeMap<>();
     tree.walk(
         "",
         entry -> {
-          if (StaticallyAnalyzedProject.SETTINGS.contains(ArchiveMemberPaths.name(entry.path()))) {
-            settings
-                .computeIfAbsent(ArchiveMemberPaths.folder(entry.path()), _ -> new ArrayList<>())
+          if (StaticallyAnalyzedProject.PROJECT_FILE_NAMES.contains(
+              ArchiveMemberPaths.fileName(entry.path()))) {
+            configFilesByDirectory
+                .computeIfAbsent(
+                    ArchiveMemberPaths.parentDirectory(entry.path()), _ -> new ArrayList<>())
                 .add(entry);
           }
         });
     List<CommitFileTree> projects =
-        settings.keySet().stream()
+        configFilesByDirectory.keySet().stream()
             .sorted(
                 Comparator.comparing(FileExecutionRisk::isTestOrSample)
-                    .thenComparing(
-                        folder -> !ProjectName.normalize(folder).contains(release.name().value())))
-            .limit(MOST_FOLDERS)
-            .map(folder ->
-                CommitFileTree.some(tree, folder, StaticallyAnalyzedProject.SETTINGS, files))
+                    .thenComparing(directory ->
+                        !ProjectName.normalize(directory).contains(release.name().value())))
+            .limit(MAX_DIRECTORIES)
+            .map(directory ->
+                CommitFileTree.ofSelectedFiles(
+                    tree, directory, StaticallyAnalyzedProject.PROJECT_FILE_NAMES, releaseFiles))
             .toList();
     // What the release has byte for byte costs no request.
-    List<String> named =
-        named(
+    List<String> matchingDirectories =
+        findMatchingDirectories(
             projects.stream()
-                .filter(one -> one.paths().stream().allMatch(one::isInRelease))
+                .filter(project -> project.paths().stream().allMatch(project::isPublishedUnchanged))
                 .toList());
-    if (named.stream().allMatch(FileExecutionRisk::isTestOrSample)) {
+    if (matchingDirectories.stream().allMatch(FileExecutionRisk::isTestOrSample)) {
       tree.prefetch(
           projects.stream()
-              .flatMap(one -> settings.getOrDefault(one.folder(), List.of()).stream())
+              .flatMap(project ->
+                  configFilesByDirectory
+                      .getOrDefault(project.projectDirectory(), List.of())
+                      .stream())
               .toList());
-      named = named(projects);
+      matchingDirectories = findMatchingDirectories(projects);
     }
-    boolean onlySamples = named.stream().allMatch(FileExecutionRisk::isTestOrSample);
-    return named.stream()
-        .filter(folder -> onlySamples || !FileExecutionRisk.isTestOrSample(folder))
-        .map(ArchiveMemberPaths::normal)
+    boolean hasOnlySamples =
+        matchingDirectories.stream().allMatch(FileExecutionRisk::isTestOrSample);
+    return matchingDirectories.stream()
+        .filter(directory -> hasOnlySamples || !FileExecutionRisk.isTestOrSample(directory))
+        .map(ArchiveMemberPaths::normalize)
         .toList();
   }
 
-  private List<String> named(List<CommitFileTree> projects) {
-    return projects.stream().filter(this::declares).map(CommitFileTree::folder).toList();
+  private List<String> findMatchingDirectories(List<CommitFileTree> projects) {
+    return projects.stream()
+        .filter(this::declaresProjectName)
+        .map(CommitFileTree::projectDirectory)
+        .toList();
   }
 
-  private boolean declares(CommitFileTree settings) {
-    settings.prefetch(StaticallyAnalyzedProject.SETTINGS);
+  private boolean declaresProjectName(CommitFileTree configFiles) {
+    configFiles.prefetch(StaticallyAnalyzedProject.PROJECT_FILE_NAMES);
     try {
-      return StaticallyAnalyzedProject.read(settings, release).declaresRelease();
+      return StaticallyAnalyzedProject.analyze(configFiles, release).declaresReleaseName();
     } catch (AsamanException e) {
       if (e.problem().isTransient()) {
         throw e;

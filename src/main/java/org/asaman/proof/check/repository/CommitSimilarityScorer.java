@@ -24,173 +24,190 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 /// Measures how much of a release a commit has, by ids alone. It only chooses what is compared.
 final class CommitSimilarityScorer {
   /// A file gets one point for its path, and these with equal content.
-  private static final int EQUAL = 3;
+  private static final int IDENTICAL_FILE_POINTS = 3;
 
-  /// @param extra how many entries only the commit has, in the folders of the release
-  record Score(int points, int extra) {
+  /// @param extraEntryCount how many entries only the commit has, in the folders of the release
+  record Score(int points, int extraEntryCount) {
     static final Score NONE = new Score(0, 0);
     static final Comparator<Score> BEST_FIRST =
-        Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extra);
+        Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extraEntryCount);
 
     Score plus(Score other) {
-      return new Score(points + other.points, extra + other.extra);
+      return new Score(points + other.points, extraEntryCount + other.extraEntryCount);
     }
   }
 
   /// A folder of the release. Commits share most trees, so it remembers its score for each.
-  private static final class Folder {
-    final Map<String, List<String>> files = new HashMap<>();
-    final Map<String, Folder> folders = new HashMap<>();
-    final Map<String, Score> scores = new HashMap<>();
+  private static final class ReleaseDirectory {
+    final Map<String, List<String>> blobIdsByName = new HashMap<>();
+    final Map<String, ReleaseDirectory> subdirectories = new HashMap<>();
+    final Map<String, Score> scoresByTreeId = new HashMap<>();
   }
 
-  private final CachedGitClone copy;
-  private final Map<String, List<String>> ids = new HashMap<>();
-  private final CommitProjectFolderFinder projects;
-  private final FileTree files;
-  private final Folder top = new Folder();
-  private int count;
+  private final CachedGitClone gitClone;
+  private final Map<String, List<String>> blobIdsByPath = new HashMap<>();
+  private final CommitProjectFolderFinder projectFinder;
+  private final FileTree releaseFiles;
+  private final ReleaseDirectory releaseRoot = new ReleaseDirectory();
+  private int fileCount;
 
-  /// @param like any id of the repository
+  /// @param sampleObjectId any id of the repository
   CommitSimilarityScorer(
-      CachedGitClone copy, Release release, ReleaseFilesWithGitBlobIds files, String like) {
-    this.copy = copy;
-    this.files = files.files();
-    this.projects = new CommitProjectFolderFinder(release, files);
-    files
-        .blobIds(like)
-        .forEach((path, id) ->
-            ids.put(
-                path, Stream.concat(Stream.of(id), files.idWithLf(path, like).stream()).toList()));
-    ids.forEach((path, id) -> {
+      CachedGitClone gitClone,
+      Release release,
+      ReleaseFilesWithGitBlobIds releaseFiles,
+      String sampleObjectId) {
+    this.gitClone = gitClone;
+    this.releaseFiles = releaseFiles.files();
+    this.projectFinder = new CommitProjectFolderFinder(release, releaseFiles);
+    releaseFiles
+        .blobIds(sampleObjectId)
+        .forEach((path, blobId) ->
+            blobIdsByPath.put(
+                path,
+                Stream.concat(
+                        Stream.of(blobId),
+                        releaseFiles.computeBlobIdWithLf(path, sampleObjectId).stream())
+                    .toList()));
+    blobIdsByPath.forEach((path, blobIds) -> {
       if (path.equals("PKG-INFO") || path.contains(".egg-info/") || path.contains(".dist-info/")) {
         return;
       }
-      List<String> names = List.of(path.split("/", -1));
-      Folder folder = top;
-      for (String name : names.subList(0, names.size() - 1)) {
-        folder = folder.folders.computeIfAbsent(name, _ -> new Folder());
+      List<String> pathSegments = List.of(path.split("/", -1));
+      ReleaseDirectory directory = releaseRoot;
+      for (String name : pathSegments.subList(0, pathSegments.size() - 1)) {
+        directory = directory.subdirectories.computeIfAbsent(name, _ -> new ReleaseDirectory());
       }
-      folder.files.put(names.getLast(), id);
-      count++;
+      directory.blobIdsByName.put(pathSegments.getLast(), blobIds);
+      fileCount++;
     });
   }
 
   /// The folder of the commit that best corresponds to the top of the release.
-  String place(GitCommit commit) {
-    List<String> named = projects.in(copy.openTree(commit, Optional.empty()));
-    for (String usual : List.of("", "src")) {
-      if (mayHold(named, usual) && score(commit, usual).points() >= 0.9 * EQUAL * count) {
-        return usual;
+  String findReleaseRoot(GitCommit commit) {
+    List<String> projectDirectories =
+        projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty()));
+    for (String commonRoot : List.of("", "src")) {
+      if (isPlausibleReleaseRoot(projectDirectories, commonRoot)
+          && score(commit, commonRoot).points() >= 0.9 * IDENTICAL_FILE_POINTS * fileCount) {
+        return commonRoot;
       }
     }
-    SortedMap<String, Integer> votes = new TreeMap<>(Map.of("", 0));
-    copy.openTree(commit, Optional.empty())
+    SortedMap<String, Integer> pointsByDirectory = new TreeMap<>(Map.of("", 0));
+    gitClone
+        .openTree(commit, Optional.empty())
         .walk(
             "",
             entry -> {
               String path = entry.path();
-              int slash = -1;
+              int slashIndex = -1;
               do {
-                List<String> id = ids.get(path.substring(slash + 1));
-                if (id != null) {
-                  votes.merge(
-                      path.substring(0, Math.max(0, slash)),
-                      id.contains(entry.id()) ? EQUAL : 1,
+                List<String> blobIds = blobIdsByPath.get(path.substring(slashIndex + 1));
+                if (blobIds != null) {
+                  pointsByDirectory.merge(
+                      path.substring(0, Math.max(0, slashIndex)),
+                      blobIds.contains(entry.id()) ? IDENTICAL_FILE_POINTS : 1,
                       Integer::sum);
                 }
-                slash = path.indexOf('/', slash + 1);
-              } while (slash >= 0);
+                slashIndex = path.indexOf('/', slashIndex + 1);
+              } while (slashIndex >= 0);
             });
-    named.forEach(folder -> votes.putIfAbsent(folder, 0));
-    votes.keySet().removeIf(place -> !mayHold(named, place));
-    return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+    projectDirectories.forEach(directory -> pointsByDirectory.putIfAbsent(directory, 0));
+    pointsByDirectory
+        .keySet()
+        .removeIf(rootPath -> !isPlausibleReleaseRoot(projectDirectories, rootPath));
+    return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
   /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
   /// or a licence is in any repository. A `setup.py` may compute any name.
   boolean hasProject(GitCommit commit) {
-    GitCommitTree tree = copy.openTree(commit, Optional.empty());
-    String folder = ArchiveMemberPaths.asFolder(place(commit));
+    GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
+    String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));
-    return !projects.in(tree).isEmpty()
-        || paths.stream().map(ArchiveMemberPaths::name).anyMatch("setup.py"::equals)
-        || ids.keySet().stream()
-            .anyMatch(path -> path.endsWith(".py") && tree.findEntry(folder + path).isPresent());
+    return !projectFinder.findProjectDirectories(tree).isEmpty()
+        || paths.stream().map(ArchiveMemberPaths::fileName).anyMatch("setup.py"::equals)
+        || blobIdsByPath.keySet().stream()
+            .anyMatch(path -> path.endsWith(".py") && tree.findEntry(directory + path).isPresent());
   }
 
   /// A release starts in its project's folder, or above it if it has that folder too.
-  private boolean mayHold(List<String> named, String place) {
-    String top = ArchiveMemberPaths.asFolder(place);
-    return named.isEmpty()
-        || named.stream()
-            .map(ArchiveMemberPaths::asFolder)
-            .anyMatch(folder ->
-                top.startsWith(folder)
-                    || (folder.startsWith(top)
-                        && files.has(folder.substring(top.length()) + "Cargo.toml")));
+  private boolean isPlausibleReleaseRoot(List<String> projectDirectories, String rootPath) {
+    String rootPrefix = ArchiveMemberPaths.toDirectoryPath(rootPath);
+    return projectDirectories.isEmpty()
+        || projectDirectories.stream()
+            .map(ArchiveMemberPaths::toDirectoryPath)
+            .anyMatch(directory ->
+                rootPrefix.startsWith(directory)
+                    || (directory.startsWith(rootPrefix)
+                        && releaseFiles.hasFile(
+                            directory.substring(rootPrefix.length()) + "Cargo.toml")));
   }
 
   /// The folder that declares the release's name. Without one, the nearest at or above a place that
   /// describes a project, or else the place.
-  String project(GitCommit commit, String place) {
-    Optional<String> named =
-        projects.in(copy.openTree(commit, Optional.empty())).stream()
+  String findProjectDirectory(GitCommit commit, String rootPath) {
+    Optional<String> declaringDirectory =
+        projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty())).stream()
             .max(
-                Comparator.comparing((String folder) -> mayHold(List.of(folder), place))
-                    .thenComparingInt(folder -> score(commit, folder).points()));
-    if (named.isPresent()) {
-      return named.get();
+                Comparator.comparing(
+                        (String directory) -> isPlausibleReleaseRoot(List.of(directory), rootPath))
+                    .thenComparingInt(directory -> score(commit, directory).points()));
+    if (declaringDirectory.isPresent()) {
+      return declaringDirectory.get();
     }
-    for (String folder = place;
+    for (String directory = rootPath;
         ;
-        folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
-      if (tree(commit, folder)
-          .map(copy::readTree)
-          .filter(
-              entries -> StaticallyAnalyzedProject.SETTINGS.stream().anyMatch(entries::containsKey))
+        directory = directory.substring(0, Math.max(0, directory.lastIndexOf('/')))) {
+      if (findTreeId(commit, directory)
+          .map(gitClone::readTree)
+          .filter(entries ->
+              StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream().anyMatch(entries::containsKey))
           .isPresent()) {
-        return folder;
+        return directory;
       }
-      if (folder.isEmpty()) {
-        return place;
+      if (directory.isEmpty()) {
+        return rootPath;
       }
     }
   }
 
-  Score score(GitCommit commit, String place) {
-    return tree(commit, place).map(tree -> score(top, tree)).orElse(Score.NONE);
+  Score score(GitCommit commit, String rootPath) {
+    return findTreeId(commit, rootPath)
+        .map(treeId -> score(releaseRoot, treeId))
+        .orElse(Score.NONE);
   }
 
-  private Score score(Folder folder, String tree) {
-    Score score = folder.scores.get(tree);
+  private Score score(ReleaseDirectory directory, String treeId) {
+    Score score = directory.scoresByTreeId.get(treeId);
     if (score == null) {
       score = Score.NONE;
-      for (Entry entry : copy.readTree(tree).values()) {
-        Folder below = folder.folders.get(entry.path());
-        List<String> id = folder.files.get(entry.path());
+      for (Entry entry : gitClone.readTree(treeId).values()) {
+        ReleaseDirectory subdirectory = directory.subdirectories.get(entry.path());
+        List<String> blobIds = directory.blobIdsByName.get(entry.path());
         score =
             score.plus(
-                below != null && entry.mode() == Mode.FOLDER
-                    ? score(below, entry.id())
-                    : id == null
+                subdirectory != null && entry.mode() == Mode.FOLDER
+                    ? score(subdirectory, entry.id())
+                    : blobIds == null
                         ? new Score(0, 1)
-                        : new Score(id.contains(entry.id()) ? EQUAL : 1, 0));
+                        : new Score(blobIds.contains(entry.id()) ? IDENTICAL_FILE_POINTS : 1, 0));
       }
-      folder.scores.put(tree, score);
+      directory.scoresByTreeId.put(treeId, score);
     }
     return score;
   }
 
-  private Optional<String> tree(GitCommit commit, String path) {
-    Optional<String> tree = Optional.of(commit.treeId());
+  private Optional<String> findTreeId(GitCommit commit, String path) {
+    Optional<String> treeId = Optional.of(commit.treeId());
     for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
-      tree =
-          tree.map(id -> copy.readTree(id).get(name))
+      treeId =
+          treeId
+              .map(id -> gitClone.readTree(id).get(name))
               .filter(entry -> entry.mode() == Mode.FOLDER)
               .map(Entry::id);
     }
-    return tree;
+    return treeId;
   }
 }

@@ -27,13 +27,13 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.repository.ReleaseCommitFinder.Candidate;
+import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
 import org.asaman.proof.check.source.ReleaseToCommitComparer;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.ClaimedBy;
-import org.asaman.proof.model.GitRepositoryCheckResult.Obstacle;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
-import org.asaman.proof.model.GitRepositoryCheckResult.Source;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
 /// Finds the repository and the commit of a release, and has its files compared with them.
@@ -42,34 +42,38 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 public final class GitRepositoryCheck {
   private final PackageIndexClient index;
   private final GitRepositoryConfig config;
-  private final GitCloneCache git;
+  private final GitCloneCache cloneCache;
   private final ProgressListener listener;
 
   /// One of the ways of [ReleaseToCommitComparer]: with or without a build.
   public interface FileComparison {
-    ReleaseToCommitComparer.Outcome compare(
-        Release release, ReleaseFilesWithGitBlobIds files, GitCommitTree commit, String folder)
+    ReleaseToCommitComparer.ComparisonResult compare(
+        Release release,
+        ReleaseFilesWithGitBlobIds files,
+        GitCommitTree commit,
+        String projectDirectory)
         throws InterruptedException;
   }
 
-  private record Subject(
+  private record CheckRequest(
       Release release,
-      Optional<Instant> uploaded,
+      Optional<Instant> uploadTime,
       ReleaseFilesWithGitBlobIds files,
       FileComparison comparison) {}
 
-  private record Compared(Candidate candidate, ReleaseToCommitComparer.Outcome files) {
-    boolean fits() {
-      return candidate.branch().isPresent() && files.findings().isEmpty();
+  private record ComparedCommit(
+      CandidateCommit candidate, ReleaseToCommitComparer.ComparisonResult fileComparison) {
+    boolean matchesRelease() {
+      return candidate.branch().isPresent() && fileComparison.findings().isEmpty();
     }
   }
 
   /// @param lacksProject whether an attested repository was read, and holds nothing of the project
-  private record Followed(GitRepositoryCheckResult outcome, boolean lacksProject) {}
+  private record ClaimCheckResult(GitRepositoryCheckResult result, boolean lacksProject) {}
 
   /// @throws MachineSetupException if git is not installed
   public GitRepositoryCheck(
-      DiskCacheStore store,
+      DiskCacheStore cache,
       PackageIndexClient index,
       GitRepositoryConfig config,
       Map<String, String> environment,
@@ -82,7 +86,7 @@ public final class GitRepositoryCheck {
     this.index = index;
     this.config = config;
     this.listener = listener;
-    this.git = new GitCloneCache(store, environment, new GitHostAllowlist(config.hosts()));
+    this.cloneCache = new GitCloneCache(cache, environment, new GitHostAllowlist(config.hosts()));
   }
 
   /// Checks one release. What keeps it from comparing becomes an obstacle of the outcome.
@@ -94,301 +98,343 @@ public final class GitRepositoryCheck {
       throws InterruptedException {
     ReleaseFilesWithGitBlobIds files;
     try {
-      files = ReleaseFilesWithGitBlobIds.read(file.filename(), archive, git.store());
+      files = ReleaseFilesWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
     } catch (AsamanException e) {
-      return GitRepositoryCheckResult.stopped(
-          Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
+      return GitRepositoryCheckResult.ofEarlyFailure(
+          ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     try (files) {
-      return check(new Subject(release, file.uploadTime(), files, comparison), file);
+      return check(new CheckRequest(release, file.uploadTime(), files, comparison), file);
     }
   }
 
-  private GitRepositoryCheckResult check(Subject subject, DistributionFile file)
+  private GitRepositoryCheckResult check(CheckRequest request, DistributionFile file)
       throws InterruptedException {
 
-    String configured = config.repositories().get(subject.release().name());
-    if (configured != null) {
-      return follow(
-              new ClaimedGitRepository(GitRemote.fromUser(configured), ClaimedBy.SETTINGS), subject)
-          .outcome();
+    String configuredUrl = config.repositories().get(request.release().name());
+    if (configuredUrl != null) {
+      return checkRepository(
+              new ClaimedGitRepository(
+                  GitRemote.fromUser(configuredUrl), RepositoryUrlSource.SETTINGS),
+              request)
+          .result();
     }
-    List<String> unused = new ArrayList<>();
-    GitRepositoryCheckResult outcome =
-        followClaims(
-            subject,
-            index.fetchAttestation(attested(subject.release(), file), unused::add),
-            unused::add);
-    for (String why : unused) {
-      String remark = "the attestation was not used: " + why;
-      listener.warn(subject.release().displayName() + ": " + remark);
-      outcome = outcome.remarking(remark);
+    List<String> ignoredAttestationReasons = new ArrayList<>();
+    GitRepositoryCheckResult result =
+        checkClaimedRepositories(
+            request,
+            index.fetchAttestation(
+                findAttestedFile(request.release(), file), ignoredAttestationReasons::add),
+            ignoredAttestationReasons::add);
+    for (String reason : ignoredAttestationReasons) {
+      String remark = "the attestation was not used: " + reason;
+      listener.warn(request.release().displayName() + ": " + remark);
+      result = result.withAddedRemark(remark);
     }
-    return outcome;
+    return result;
   }
 
   /// Whoever uploads an sdist by hand must not escape the attestation of the release's wheels.
-  private DistributionFile attested(Release release, DistributionFile file) {
+  private DistributionFile findAttestedFile(Release release, DistributionFile file) {
     if (file.provenance().isPresent() || PackageIndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
     }
     return index.findProject(release.name()).stream()
         .flatMap(project -> project.files().stream())
-        .filter(other ->
-            other.provenance().isPresent()
-                && other.version(release.name()).equals(Optional.of(release.version())))
+        .filter(otherFile ->
+            otherFile.provenance().isPresent()
+                && otherFile.version(release.name()).equals(Optional.of(release.version())))
         .findFirst()
         .orElse(file);
   }
 
   /// The index checks an attestation, while the uploader types the metadata.
   ///
-  /// @param unused hears why the attestation does not decide
-  private GitRepositoryCheckResult followClaims(
-      Subject subject, Optional<PublisherAttestation> attestation, Consumer<String> unused)
+  /// @param onAttestationIgnored hears why the attestation does not decide
+  private GitRepositoryCheckResult checkClaimedRepositories(
+      CheckRequest request,
+      Optional<PublisherAttestation> attestation,
+      Consumer<String> onAttestationIgnored)
       throws InterruptedException {
-    ReleaseFilesWithGitBlobIds files = subject.files();
+    ReleaseFilesWithGitBlobIds files = request.files();
     attestation
         .flatMap(PublisherAttestation::repository)
-        .filter(url -> git.allowedHosts().toRepositoryUrl(url).isEmpty())
+        .filter(url -> cloneCache.allowedHosts().toRepositoryUrl(url).isEmpty())
         .ifPresent(url ->
-            unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));
+            onAttestationIgnored.accept(
+                GitRemote.withoutCredentials(url) + " is not on a known code host"));
     List<ClaimedGitRepository> claims =
-        ClaimedGitRepository.of(
-            attestation, ClaimedGitRepository.links(files.metadata()), git.allowedHosts());
+        ClaimedGitRepository.findClaims(
+            attestation,
+            ClaimedGitRepository.listProjectUrls(files.parseMetadata()),
+            cloneCache.allowedHosts());
     if (claims.isEmpty()) {
-      Optional<String> link =
-          ClaimedGitRepository.sourceLink(files.metadata()).map(GitRemote::withoutCredentials);
-      return link.isPresent()
-          ? GitRepositoryCheckResult.stopped(Reason.HOST_NOT_ALLOWED, link.get())
-          : followEarlierRelease(subject);
+      Optional<String> sourceUrl =
+          ClaimedGitRepository.findSourceUrl(files.parseMetadata())
+              .map(GitRemote::withoutCredentials);
+      return sourceUrl.isPresent()
+          ? GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.HOST_NOT_ALLOWED, sourceUrl.get())
+          : checkRepositoryOfEarlierRelease(request);
     }
-    Followed first = follow(claims.getFirst(), subject);
-    if (claims.size() == 1 || first.outcome().isVerified()) {
-      return first.outcome();
+    ClaimCheckResult firstResult = checkRepository(claims.getFirst(), request);
+    if (claims.size() == 1 || firstResult.result().isVerified()) {
+      return firstResult.result();
     }
-    if (!first.lacksProject() || has(first.outcome(), Reason.TAG_MOVED)) {
-      return first
-          .outcome()
-          .remarking(
+    if (!firstResult.lacksProject() || hasObstacle(firstResult.result(), ProblemReason.TAG_MOVED)) {
+      return firstResult
+          .result()
+          .withAddedRemark(
               "the metadata names "
                   + claims.getLast().remote()
                   + "; if you trust that one, add it to [tool.asaman.verify.repositories]");
     }
     // Some projects publish from a second repository, which holds only the workflow.
-    unused.accept(claims.getFirst().remote() + " does not hold the project");
-    return follow(claims.getLast(), subject).outcome();
+    onAttestationIgnored.accept(claims.getFirst().remote() + " does not hold the project");
+    return checkRepository(claims.getLast(), request).result();
   }
 
-  private GitRepositoryCheckResult followEarlierRelease(Subject subject)
+  private GitRepositoryCheckResult checkRepositoryOfEarlierRelease(CheckRequest request)
       throws InterruptedException {
     Optional<ClaimedGitRepository> claim;
     try {
       claim =
-          new RepositoryUrlChangeDetector(index, git)
-              .lastNamed(subject.release(), subject.uploaded());
+          new RepositoryUrlChangeDetector(index, cloneCache)
+              .findRepositoryOfEarlierRelease(request.release(), request.uploadTime());
     } catch (AsamanException e) {
-      return GitRepositoryCheckResult.stopped(
-          e.problem().isTransient() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
+      return GitRepositoryCheckResult.ofEarlyFailure(
+          e.problem().isTransient() ? ProblemReason.UNREACHABLE : ProblemReason.NO_REPOSITORY,
           ProblemFormatter.oneLine(e.problem()));
     }
     return claim.isPresent()
-        ? follow(claim.get(), subject).outcome()
-        : GitRepositoryCheckResult.stopped(Reason.NO_REPOSITORY, "");
+        ? checkRepository(claim.get(), request).result()
+        : GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.NO_REPOSITORY, "");
   }
 
-  private static boolean has(GitRepositoryCheckResult outcome, Reason reason) {
-    return outcome.obstacles().stream().anyMatch(one -> one.reason() == reason);
+  private static boolean hasObstacle(GitRepositoryCheckResult result, ProblemReason reason) {
+    return result.problems().stream().anyMatch(obstacle -> obstacle.reason() == reason);
   }
 
-  private Followed follow(ClaimedGitRepository claim, Subject subject) throws InterruptedException {
-    List<Obstacle> obstacles = new ArrayList<>();
+  private ClaimCheckResult checkRepository(ClaimedGitRepository claim, CheckRequest request)
+      throws InterruptedException {
+    List<RepositoryProblem> obstacles = new ArrayList<>();
     List<String> notes = new ArrayList<>();
-    Source source = Source.of(claim.remote().toString(), claim.by());
-    Optional<Compared> found = Optional.empty();
+    SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.claimedBy());
+    Optional<ComparedCommit> bestMatch = Optional.empty();
     boolean lacksProject = false;
-    try (CachedGitClone copy = git.open(claim.remote())) {
-      GitRefs refs = copy.refs();
-      ReleaseCommitFinder search = commitSearch(copy, refs, subject);
-      Optional<Candidate> tagged = search.tagged();
-      new MovedGitTagDetector(git.store(), claim.remote(), subject.release())
-          .check(refs, tagged)
+    try (CachedGitClone gitClone = cloneCache.open(claim.remote())) {
+      GitRefs refs = gitClone.refs();
+      ReleaseCommitFinder commitFinder = createCommitFinder(gitClone, refs, request);
+      Optional<CandidateCommit> taggedCommit = commitFinder.findTaggedCommit();
+      new MovedGitTagDetector(cloneCache.store(), claim.remote(), request.release())
+          .check(refs, taggedCommit)
           .ifPresent(obstacles::add);
       // A workflow may build another commit than the one that started it.
-      Optional<Compared> named = compareAttested(claim, subject, search, tagged);
-      found = named.filter(Compared::fits);
-      if (found.isEmpty()) {
-        found = choose(subject, search, tagged);
+      Optional<ComparedCommit> attestedMatch =
+          compareWithAttestedCommit(claim, request, commitFinder, taggedCommit);
+      bestMatch = attestedMatch.filter(ComparedCommit::matchesRelease);
+      if (bestMatch.isEmpty()) {
+        bestMatch = findBestMatch(request, commitFinder, taggedCommit);
       }
-      boolean fits = found.filter(Compared::fits).isPresent();
+      boolean matchesRelease = bestMatch.filter(ComparedCommit::matchesRelease).isPresent();
       lacksProject =
-          !fits
-              && claim.by() == ClaimedBy.ATTESTATION
-              && search.lacksProject(
-                  Stream.concat(named.stream(), found.stream()).map(Compared::candidate).toList());
-      if (!fits && !lacksProject && tagged.isEmpty() && named.isPresent()) {
-        found = named;
+          !matchesRelease
+              && claim.claimedBy() == RepositoryUrlSource.ATTESTATION
+              && commitFinder.lacksProject(
+                  Stream.concat(attestedMatch.stream(), bestMatch.stream())
+                      .map(ComparedCommit::candidate)
+                      .toList());
+      if (!matchesRelease && !lacksProject && taggedCommit.isEmpty() && attestedMatch.isPresent()) {
+        bestMatch = attestedMatch;
       } else {
-        obstacle(found).ifPresent(obstacles::add);
+        findCommitObstacle(bestMatch).ifPresent(obstacles::add);
       }
-      if (found.isPresent()) {
-        Candidate chosen = found.get().candidate();
+      if (bestMatch.isPresent()) {
+        CandidateCommit chosenCommit = bestMatch.get().candidate();
         source =
-            new Source(
-                source.repository(),
-                claim.by(),
-                Optional.of(chosen.commit().id()),
-                chosen.tag(),
-                chosen.branch().map(GitRefs.Ref::name),
-                search.folder(chosen));
-        notes.addAll(commitNotes(claim, source, found.get(), tagged));
-        obstacles.addAll(0, found.get().files().obstacles());
-        notes.addAll(found.get().files().notes());
+            new SourceRevision(
+                source.repositoryUrl(),
+                claim.claimedBy(),
+                Optional.of(chosenCommit.commit().id()),
+                chosenCommit.tag(),
+                chosenCommit.branch().map(GitRefs.Ref::name),
+                commitFinder.findProjectDirectory(chosenCommit));
+        notes.addAll(describeChosenCommit(claim, source, bestMatch.get(), taggedCommit));
+        obstacles.addAll(0, bestMatch.get().fileComparison().obstacles());
+        notes.addAll(bestMatch.get().fileComparison().notes());
       }
-      if (claim.by() == ClaimedBy.ATTESTATION || claim.by() == ClaimedBy.METADATA) {
+      if (claim.claimedBy() == RepositoryUrlSource.ATTESTATION
+          || claim.claimedBy() == RepositoryUrlSource.METADATA) {
         Optional<GitRefs.Ref> branch =
-            found
-                .flatMap(one -> one.candidate().branch())
+            bestMatch
+                .flatMap(comparedCommit -> comparedCommit.candidate().branch())
                 .or(() -> refs.branches().stream().findFirst());
-        new RepositoryUrlChangeDetector(index, git)
-            .check(subject.release(), subject.uploaded(), claim.remote(), branch, notes::add)
+        new RepositoryUrlChangeDetector(index, cloneCache)
+            .check(request.release(), request.uploadTime(), claim.remote(), branch, notes::add)
             .ifPresent(obstacles::addFirst);
       }
     } catch (AsamanException e) {
       obstacles.add(
-          new Obstacle(reason(claim.remote(), e.problem()), ProblemFormatter.oneLine(e.problem())));
+          new RepositoryProblem(
+              classifyProblem(claim.remote(), e.problem()), ProblemFormatter.oneLine(e.problem())));
     }
-    return new Followed(outcome(source, found, obstacles, notes), lacksProject);
+    return new ClaimCheckResult(createResult(source, bestMatch, obstacles, notes), lacksProject);
   }
 
-  private static ReleaseCommitFinder commitSearch(
-      CachedGitClone copy, GitRefs refs, Subject subject) {
+  private static ReleaseCommitFinder createCommitFinder(
+      CachedGitClone gitClone, GitRefs refs, CheckRequest request) {
     return new ReleaseCommitFinder(
-        copy,
+        gitClone,
         refs,
-        new ReleaseGitTagMatcher(subject.release()),
+        new ReleaseGitTagMatcher(request.release()),
         new CommitSimilarityScorer(
-            copy,
-            subject.release(),
-            subject.files(),
+            gitClone,
+            request.release(),
+            request.files(),
             refs.branches().stream().map(GitRefs.Ref::commit).findFirst().orElse("0".repeat(40))),
-        subject.uploaded());
+        request.uploadTime());
   }
 
   /// Compares with the commit that the attestation names, unless that is the tagged commit.
-  private static Optional<Compared> compareAttested(
+  private static Optional<ComparedCommit> compareWithAttestedCommit(
       ClaimedGitRepository claim,
-      Subject subject,
-      ReleaseCommitFinder search,
-      Optional<Candidate> tagged)
+      CheckRequest request,
+      ReleaseCommitFinder commitFinder,
+      Optional<CandidateCommit> taggedCommit)
       throws InterruptedException {
     return compare(
-        subject,
-        search,
+        request,
+        commitFinder,
         claim
-            .commit()
-            .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
-            .flatMap(search::attested));
+            .attestedCommit()
+            .filter(id ->
+                taggedCommit.filter(candidate -> candidate.commit().id().equals(id)).isEmpty())
+            .flatMap(commitFinder::findAttestedCommit));
   }
 
   /// Says how the chosen commit relates to the attestation and to the release's tag.
-  private static List<String> commitNotes(
-      ClaimedGitRepository claim, Source source, Compared chosen, Optional<Candidate> tagged) {
+  private static List<String> describeChosenCommit(
+      ClaimedGitRepository claim,
+      SourceRevision source,
+      ComparedCommit chosenCommit,
+      Optional<CandidateCommit> taggedCommit) {
     List<String> notes = new ArrayList<>();
-    boolean attested = claim.commit().equals(source.commit());
+    boolean isAttestedCommit = claim.attestedCommit().equals(source.commit());
     claim
-        .commit()
+        .attestedCommit()
         .ifPresent(id ->
             notes.add(
-                attested
+                isAttestedCommit
                     ? "the attestation names this commit; asaman does not check its signature"
                     : "the attestation names "
                         + id
                         + ", which is on no branch or does not explain the release"));
-    if (chosen.candidate().tag().isEmpty() && chosen.fits()) {
+    if (chosenCommit.candidate().tag().isEmpty() && chosenCommit.matchesRelease()) {
       notes.add(
-          tagged
-                  .flatMap(Candidate::tag)
+          taggedCommit
+                  .flatMap(CandidateCommit::tag)
                   .map("the tag %s is another commit"::formatted)
                   .orElse("the release has no tag")
-              + (attested ? "" : "; the commit was found by content"));
+              + (isAttestedCommit ? "" : "; the commit was found by content"));
     }
     return notes;
   }
 
-  private static GitRepositoryCheckResult outcome(
-      Source source, Optional<Compared> found, List<Obstacle> obstacles, List<String> notes) {
-    Optional<ReleaseToCommitComparer.Outcome> files = found.map(Compared::files);
+  private static GitRepositoryCheckResult createResult(
+      SourceRevision source,
+      Optional<ComparedCommit> bestMatch,
+      List<RepositoryProblem> obstacles,
+      List<String> notes) {
+    Optional<ReleaseToCommitComparer.ComparisonResult> fileComparison =
+        bestMatch.map(ComparedCommit::fileComparison);
     return new GitRepositoryCheckResult(
         Optional.of(source),
         List.copyOf(obstacles),
-        files.stream()
-            .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
+        fileComparison.stream()
+            .flatMap(comparison ->
+                Stream.concat(
+                    comparison.findings().stream(), comparison.uncheckedFindings().stream()))
             .toList(),
         List.copyOf(notes),
         Optional.empty());
   }
 
   /// Compares with two more commits at most, since a comparison may need a build.
-  private static Optional<Compared> choose(
-      Subject subject, ReleaseCommitFinder search, Optional<Candidate> tagged)
+  private static Optional<ComparedCommit> findBestMatch(
+      CheckRequest request,
+      ReleaseCommitFinder commitFinder,
+      Optional<CandidateCommit> taggedCommit)
       throws InterruptedException {
-    Optional<Compared> first = compare(subject, search, tagged.or(search::near));
-    if (first.filter(Compared::fits).isPresent()) {
-      return first;
+    Optional<ComparedCommit> firstResult =
+        compare(request, commitFinder, taggedCommit.or(commitFinder::findClosestOnMainBranches));
+    if (firstResult.filter(ComparedCommit::matchesRelease).isPresent()) {
+      return firstResult;
     }
-    if (tagged.isPresent()) {
-      return compare(subject, search, search.insteadOf(tagged.get()))
-          .filter(Compared::fits)
-          .or(() -> first);
+    if (taggedCommit.isPresent()) {
+      return compare(request, commitFinder, commitFinder.findAlternativeToTag(taggedCommit.get()))
+          .filter(ComparedCommit::matchesRelease)
+          .or(() -> firstResult);
     }
-    int points = first.map(one -> one.candidate().score().points()).orElse(0);
-    return compare(subject, search, search.far().filter(other -> other.score().points() > points))
-        .or(() -> first);
+    int points =
+        firstResult.map(comparedCommit -> comparedCommit.candidate().score().points()).orElse(0);
+    return compare(
+            request,
+            commitFinder,
+            commitFinder
+                .findClosestOnAllBranches()
+                .filter(candidate -> candidate.score().points() > points))
+        .or(() -> firstResult);
   }
 
-  private static Optional<Compared> compare(
-      Subject subject, ReleaseCommitFinder search, Optional<Candidate> found)
+  private static Optional<ComparedCommit> compare(
+      CheckRequest request,
+      ReleaseCommitFinder commitFinder,
+      Optional<CandidateCommit> optionalCandidate)
       throws InterruptedException {
-    if (found.isEmpty()) {
+    if (optionalCandidate.isEmpty()) {
       return Optional.empty();
     }
-    Candidate candidate = found.get();
+    CandidateCommit candidate = optionalCandidate.get();
 
     return Optional.of(
-        new Compared(
+        new ComparedCommit(
             candidate,
-            subject
+            request
                 .comparison()
                 .compare(
-                    subject.release(),
-                    subject.files(),
-                    search.files(candidate),
-                    search.folder(candidate))));
+                    request.release(),
+                    request.files(),
+                    commitFinder.openTree(candidate),
+                    commitFinder.findProjectDirectory(candidate))));
   }
 
-  private static Optional<Obstacle> obstacle(Optional<Compared> found) {
-    if (found.isEmpty()) {
+  private static Optional<RepositoryProblem> findCommitObstacle(
+      Optional<ComparedCommit> bestMatch) {
+    if (bestMatch.isEmpty()) {
       return Optional.of(
-          new Obstacle(
-              Reason.NO_COMMIT, "the repository has none of its files, so it may be generated"));
+          new RepositoryProblem(
+              ProblemReason.NO_COMMIT,
+              "the repository has none of its files, so it may be generated"));
     }
-    Candidate chosen = found.get().candidate();
-    if (chosen.branch().isEmpty()) {
-      return Optional.of(new Obstacle(Reason.NOT_ON_BRANCH, "tag " + chosen.tag().orElseThrow()));
+    CandidateCommit chosenCommit = bestMatch.get().candidate();
+    if (chosenCommit.branch().isEmpty()) {
+      return Optional.of(
+          new RepositoryProblem(
+              ProblemReason.NOT_ON_BRANCH, "tag " + chosenCommit.tag().orElseThrow()));
     }
-    return chosen.tag().isPresent() || found.get().fits()
+    return chosenCommit.tag().isPresent() || bestMatch.get().matchesRelease()
         ? Optional.empty()
         : Optional.of(
-            new Obstacle(
-                Reason.NO_COMMIT,
-                "compared with the closest of up to " + ReleaseCommitFinder.FAR + " commits"));
+            new RepositoryProblem(
+                ProblemReason.NO_COMMIT,
+                "compared with the closest of up to "
+                    + ReleaseCommitFinder.MAX_COMMITS_ON_ALL_BRANCHES
+                    + " commits"));
   }
 
-  private static Reason reason(GitRemote remote, Problem problem) {
+  private static ProblemReason classifyProblem(GitRemote remote, Problem problem) {
     if (remote.isLimitError(problem)) {
-      return Reason.TOO_LARGE;
+      return ProblemReason.TOO_LARGE;
     }
-    return problem.isTransient() ? Reason.UNREACHABLE : Reason.UNREADABLE;
+    return problem.isTransient() ? ProblemReason.UNREACHABLE : ProblemReason.UNREADABLE;
   }
 }

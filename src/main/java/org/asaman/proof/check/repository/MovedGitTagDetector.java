@@ -9,33 +9,40 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.GitRepositoryCheckResult.Obstacle;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Remembers where a release's tag first pointed. A move fails every later run, so that a retry
 /// cannot hide it.
-record MovedGitTagDetector(DiskCacheStore store, GitRemote remote, Release release) {
-  /// @param tagged the release's tag today
-  Optional<Obstacle> check(GitRefs refs, Optional<ReleaseCommitFinder.Candidate> tagged) {
-    Digest key = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);
-    Optional<byte[]> stored = store.findValue(key);
-    if (stored.isEmpty()) {
-      tagged.ifPresent(one ->
-          store.putValue(key, (one.tag().orElseThrow() + " " + one.commit().id()).getBytes(UTF_8)));
+record MovedGitTagDetector(DiskCacheStore cache, GitRemote remote, Release release) {
+  /// @param taggedCommit the release's tag today
+  Optional<RepositoryProblem> check(
+      GitRefs refs, Optional<ReleaseCommitFinder.CandidateCommit> taggedCommit) {
+    Digest cacheKey = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);
+    Optional<byte[]> cachedValue = cache.findValue(cacheKey);
+    if (cachedValue.isEmpty()) {
+      taggedCommit.ifPresent(candidate ->
+          cache.putValue(
+              cacheKey,
+              (candidate.tag().orElseThrow() + " " + candidate.commit().id()).getBytes(UTF_8)));
       return Optional.empty();
     }
-    String[] seen = new String(stored.get(), UTF_8).split(" ", 2);
-    Optional<String> now =
+    String[] originalTagAndCommit = new String(cachedValue.get(), UTF_8).split(" ", 2);
+    Optional<String> currentCommit =
         refs.tags().stream()
-            .filter(tag -> tag.name().equals(seen[0]))
+            .filter(tag -> tag.name().equals(originalTagAndCommit[0]))
             .map(Ref::commit)
             .findFirst()
-            .or(() -> tagged.map(one -> one.commit().id()));
-    return now.equals(Optional.of(seen[1]))
+            .or(() -> taggedCommit.map(candidate -> candidate.commit().id()));
+    return currentCommit.equals(Optional.of(originalTagAndCommit[1]))
         ? Optional.empty()
         : Optional.of(
-            new Obstacle(
-                Reason.TAG_MOVED,
-                "%s was %s, and is now %s".formatted(seen[0], seen[1], now.orElse("deleted"))));
+            new RepositoryProblem(
+                ProblemReason.TAG_MOVED,
+                "%s was %s, and is now %s"
+                    .formatted(
+                        originalTagAndCommit[0],
+                        originalTagAndCommit[1],
+                        currentCommit.orElse("deleted"))));
   }
 }

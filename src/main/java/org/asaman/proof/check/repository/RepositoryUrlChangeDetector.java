@@ -32,8 +32,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.Obstacle;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
 /// Checks that a project's earlier releases name the same repository.
@@ -41,209 +41,226 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 /// A takeover often brings several releases. So it asks the release before, and also the last one
 /// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
 /// before.
-record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache git) {
-  private static final Duration SETTLED = Duration.ofDays(30);
-  private static final int SETTLED_RELEASES = 5;
-  private static final int MOST_SEARCHED = 10;
-  private static final int MOST_METADATA = 8 << 20;
+record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache cloneCache) {
+  private static final Duration TRUSTED_RELEASE_AGE = Duration.ofDays(30);
+  private static final int UNDATED_LOOKBACK_RELEASES = 5;
+  private static final int MAX_SEARCHED_RELEASES = 10;
+  private static final int MAX_METADATA_BYTES = 8 << 20;
 
   /// @param branch holds the release's commit in the claimed repository
-  Optional<Obstacle> check(
+  Optional<RepositoryProblem> check(
       Release release,
-      Optional<Instant> uploaded,
-      GitRemote claimed,
+      Optional<Instant> uploadTime,
+      GitRemote claimedRemote,
       Optional<Ref> branch,
       Consumer<String> notes) {
-    Set<String> same = new HashSet<>(Set.of(claimed.canonicalUrl()));
-    List<DistributionFile> witnesses = witnesses(release, uploaded);
-    Optional<Obstacle> unconfirmed = Optional.empty();
-    for (DistributionFile file : witnesses) {
-      PackageMetadataHeaders links = links(release.name(), file);
+    Set<String> equivalentUrls = new HashSet<>(Set.of(claimedRemote.canonicalUrl()));
+    List<DistributionFile> referenceFiles = selectReferenceReleases(release, uploadTime);
+    Optional<RepositoryProblem> unconfirmedObstacle = Optional.empty();
+    for (DistributionFile file : referenceFiles) {
+      PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
-      List<GitRemote> earlier =
-          ClaimedGitRepository.of(
+      List<GitRemote> earlierRemotes =
+          ClaimedGitRepository.findClaims(
                   index.fetchAttestation(
-                      file, why -> notes.accept("an earlier attestation was not used: " + why)),
-                  ClaimedGitRepository.links(links),
-                  git.allowedHosts())
+                      file,
+                      reason -> notes.accept("an earlier attestation was not used: " + reason)),
+                  ClaimedGitRepository.listProjectUrls(urlFields),
+                  cloneCache.allowedHosts())
               .stream()
               .map(ClaimedGitRepository::remote)
               .toList();
-      if (earlier.isEmpty()) {
-        Optional<String> elsewhere = ClaimedGitRepository.sourceLink(links);
-        if (elsewhere.isPresent()) {
+      if (earlierRemotes.isEmpty()) {
+        Optional<String> otherSourceUrl = ClaimedGitRepository.findSourceUrl(urlFields);
+        if (otherSourceUrl.isPresent()) {
           return Optional.of(
-              new Obstacle(
-                  Reason.OTHER_REPOSITORY,
-                  version + " names " + GitRemote.withoutCredentials(elsewhere.get())));
+              new RepositoryProblem(
+                  ProblemReason.OTHER_REPOSITORY,
+                  version + " names " + GitRemote.withoutCredentials(otherSourceUrl.get())));
         }
-        unconfirmed =
+        unconfirmedObstacle =
             Optional.of(
-                new Obstacle(
-                    Reason.NEW_REPOSITORY,
+                new RepositoryProblem(
+                    ProblemReason.NEW_REPOSITORY,
                     version
                         + " names none; if it is the right one, add it to [tool.asaman.verify.repositories]"));
         continue;
       }
-      if (earlier.stream().map(GitRemote::canonicalUrl).anyMatch(same::contains)) {
+      if (earlierRemotes.stream().map(GitRemote::canonicalUrl).anyMatch(equivalentUrls::contains)) {
         continue;
       }
-      GitRemote old = earlier.getLast();
-      String fact = version + " names " + old;
+      GitRemote oldRemote = earlierRemotes.getLast();
+      String message = version + " names " + oldRemote;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
       try {
-        if (branch.filter(one -> share(git, old, claimed, one)).isEmpty()) {
-          return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact));
+        if (branch
+            .filter(ref -> haveSameBranch(cloneCache, oldRemote, claimedRemote, ref))
+            .isEmpty()) {
+          return Optional.of(new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, message));
         }
       } catch (AsamanException e) {
         return Optional.of(
-            new Obstacle(
-                Reason.UNREACHABLE,
+            new RepositoryProblem(
+                ProblemReason.UNREACHABLE,
                 "the earlier release "
                     + version
                     + " names another one, "
                     + ProblemFormatter.oneLine(e.problem())));
       }
-      same.add(old.canonicalUrl());
-      notes.accept("the repository was renamed or mirrored: " + fact);
+      equivalentUrls.add(oldRemote.canonicalUrl());
+      notes.accept("the repository was renamed or mirrored: " + message);
     }
-    if (witnesses.isEmpty()) {
+    if (referenceFiles.isEmpty()) {
       notes.accept("no earlier release confirms the repository");
     }
-    return unconfirmed;
+    return unconfirmedObstacle;
   }
 
   /// Whether two addresses have the same branch. It may have advanced since this run listed them.
-  static boolean share(GitCloneCache git, GitRemote old, GitRemote claimed, Ref branch) {
-    try (CachedGitClone before = git.open(old);
-        CachedGitClone copy = git.open(claimed)) {
-      if (before.refs().branches().contains(branch)) {
+  static boolean haveSameBranch(
+      GitCloneCache cloneCache, GitRemote oldRemote, GitRemote claimedRemote, Ref branch) {
+    try (CachedGitClone oldClone = cloneCache.open(oldRemote);
+        CachedGitClone claimedClone = cloneCache.open(claimedRemote)) {
+      if (oldClone.refs().branches().contains(branch)) {
         return true;
       }
-      List<Ref> now =
-          copy.fetchRefs().branches().stream()
-              .filter(one -> one.name().equals(branch.name()))
-              .filter(before.fetchRefs().branches()::contains)
+      List<Ref> sharedTips =
+          claimedClone.fetchRefs().branches().stream()
+              .filter(ref -> ref.name().equals(branch.name()))
+              .filter(oldClone.fetchRefs().branches()::contains)
               .toList();
-      copy.fetchHistory(now);
-      return now.stream().anyMatch(tip -> copy.isAncestor(branch.commit(), tip.commit()));
+      claimedClone.fetchHistory(sharedTips);
+      return sharedTips.stream()
+          .anyMatch(tip -> claimedClone.isAncestor(branch.commit(), tip.commit()));
     }
   }
 
   /// For a release that names no repository: the last one that an earlier release names. That
   /// release must be 30 days older, so that one takeover cannot bring both.
-  Optional<ClaimedGitRepository> lastNamed(Release release, Optional<Instant> uploaded) {
-    Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
+  Optional<ClaimedGitRepository> findRepositoryOfEarlierRelease(
+      Release release, Optional<Instant> uploadTime) {
+    Instant trustCutoff =
+        uploadTime.map(time -> time.minus(TRUSTED_RELEASE_AGE)).orElse(Instant.MIN);
     for (DistributionFile file :
-        newestFirst(release, uploaded).stream()
-            .filter(one -> one.uploadTime().filter(settled::isAfter).isPresent())
-            .limit(MOST_SEARCHED)
+        listEarlierReleases(release, uploadTime).stream()
+            .filter(candidate -> candidate.uploadTime().filter(trustCutoff::isAfter).isPresent())
+            .limit(MAX_SEARCHED_RELEASES)
             .toList()) {
-      PackageMetadataHeaders links = links(release.name(), file);
+      PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
       List<ClaimedGitRepository> claims =
-          ClaimedGitRepository.of(
-              Optional.empty(), ClaimedGitRepository.links(links), git.allowedHosts());
-      if (!claims.isEmpty() || ClaimedGitRepository.sourceLink(links).isPresent()) {
+          ClaimedGitRepository.findClaims(
+              Optional.empty(),
+              ClaimedGitRepository.listProjectUrls(urlFields),
+              cloneCache.allowedHosts());
+      if (!claims.isEmpty() || ClaimedGitRepository.findSourceUrl(urlFields).isPresent()) {
         return claims.stream()
             .findFirst()
             .map(claim ->
                 new ClaimedGitRepository(
-                    claim.remote(), GitRepositoryCheckResult.ClaimedBy.EARLIER_RELEASE));
+                    claim.remote(), GitRepositoryCheckResult.RepositoryUrlSource.EARLIER_RELEASE));
       }
     }
     return Optional.empty();
   }
 
   /// One file of each earlier release.
-  private List<DistributionFile> newestFirst(Release release, Optional<Instant> uploaded) {
+  private List<DistributionFile> listEarlierReleases(
+      Release release, Optional<Instant> uploadTime) {
     // A file that was added on a later day does not speak for its release.
-    Comparator<DistributionFile> cheapest =
+    Comparator<DistributionFile> preferenceOrder =
         Comparator.comparing((DistributionFile file) ->
                 file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
             .thenComparing(file -> file.metadataHash().isEmpty())
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
-    SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
+    SortedMap<Version, DistributionFile> filesByVersion = new TreeMap<>();
     for (DistributionFile file :
         index.findProject(release.name()).map(IndexProjectPage::files).orElse(List.of())) {
       file.version(release.name())
           .filter(version -> !version.equals(release.version()))
           .filter(version ->
-              uploaded
+              uploadTime
                   .flatMap(time -> file.uploadTime().map(time::isAfter))
                   .orElseGet(() -> version.compareTo(release.version()) < 0))
-          .ifPresent(version -> earlier.merge(version, file, BinaryOperator.minBy(cheapest)));
+          .ifPresent(version ->
+              filesByVersion.merge(version, file, BinaryOperator.minBy(preferenceOrder)));
     }
-    return earlier.values().stream()
+    return filesByVersion.values().stream()
         .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
         .toList()
         .reversed();
   }
 
-  private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
-    List<DistributionFile> files = newestFirst(release, uploaded);
+  private List<DistributionFile> selectReferenceReleases(
+      Release release, Optional<Instant> uploadTime) {
+    List<DistributionFile> files = listEarlierReleases(release, uploadTime);
     if (files.isEmpty()) {
       return files;
     }
-    Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
+    Instant trustCutoff =
+        uploadTime.map(time -> time.minus(TRUSTED_RELEASE_AGE)).orElse(Instant.MIN);
     return Stream.of(
             files.getFirst(),
             files.stream()
-                .filter(file -> file.uploadTime().filter(settled::isAfter).isPresent())
+                .filter(file -> file.uploadTime().filter(trustCutoff::isAfter).isPresent())
                 .findFirst()
                 .orElse(
-                    uploaded.isPresent()
+                    uploadTime.isPresent()
                         ? files.getLast()
-                        : files.get(Math.min(SETTLED_RELEASES, files.size()) - 1)))
+                        : files.get(Math.min(UNDATED_LOOKBACK_RELEASES, files.size()) - 1)))
         .distinct()
         .toList();
   }
 
   /// The URL fields alone. If they name no repository, that of the description counts as one.
-  private PackageMetadataHeaders links(ProjectName project, DistributionFile file) {
-    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
+  private PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
+    Optional<Digest> cacheKey =
+        file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
     return PackageMetadataHeaders.parse(
-        key.flatMap(git.store()::findValue)
+        cacheKey
+            .flatMap(cloneCache.store()::findValue)
             .orElseGet(() -> {
-              byte[] content = metadata(project, file);
-              PackageMetadataHeaders all = PackageMetadataHeaders.parse(content);
-              String described =
-                  ClaimedGitRepository.inDescription(
-                          new String(content, UTF_8), project, git.allowedHosts())
+              byte[] content = fetchMetadata(project, file);
+              PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
+              String homePageFromDescription =
+                  ClaimedGitRepository.findInDescription(
+                          new String(content, UTF_8), project, cloneCache.allowedHosts())
                       .filter(_ ->
-                          ClaimedGitRepository.of(
+                          ClaimedGitRepository.findClaims(
                                       Optional.empty(),
-                                      ClaimedGitRepository.links(all),
-                                      git.allowedHosts())
+                                      ClaimedGitRepository.listProjectUrls(headers),
+                                      cloneCache.allowedHosts())
                                   .isEmpty()
-                              && ClaimedGitRepository.sourceLink(all).isEmpty())
-                      .map(address -> "Home-page: " + address + "\n")
+                              && ClaimedGitRepository.findSourceUrl(headers).isEmpty())
+                      .map(url -> "Home-page: " + url + "\n")
                       .orElse("");
               byte[] fields =
                   Stream.of("Project-URL", "Home-page", "Download-URL")
                       .flatMap(field ->
-                          all.values(field).stream()
+                          headers.values(field).stream()
                               .filter(value -> !value.contains("\n"))
                               .map(value -> field + ": " + value + "\n"))
-                      .collect(Collectors.joining("", "", described))
+                      .collect(Collectors.joining("", "", homePageFromDescription))
                       .getBytes(UTF_8);
-              key.ifPresent(known -> git.store().putValue(known, fields));
+              cacheKey.ifPresent(digest -> cloneCache.store().putValue(digest, fields));
               return fields;
             }));
   }
 
-  private byte[] metadata(ProjectName project, DistributionFile file) {
+  private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
     return file.metadataHash()
         .flatMap(hash ->
             index
-                .fetchBytes(URI.create(file.url() + ".metadata"), MOST_METADATA)
+                .fetchBytes(URI.create(file.url() + ".metadata"), MAX_METADATA_BYTES)
                 .filter(content -> Digest.of(content).hash().equals(hash.hex())))
         .orElseGet(() -> {
           try (ReleaseFilesWithGitBlobIds files =
               ReleaseFilesWithGitBlobIds.read(
                   file.filename(),
-                  git.store().verifiedPath(index.downloadPinned(project, file, git.store())),
-                  git.store())) {
-            return files.metadataFile();
+                  cloneCache
+                      .store()
+                      .verifiedPath(index.downloadPinned(project, file, cloneCache.store())),
+                  cloneCache.store())) {
+            return files.readMetadataBytes();
           }
         });
   }

@@ -9,34 +9,36 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 /// What the screen said of a release's files. A build mostly copies files, so their differences
 /// show again between the wheels.
 ///
-/// @param reported those that are findings or notes already
-/// @param explained those that it lets pass, by name and content
+/// @param reportedFiles those that are findings or notes already
+/// @param acceptedFiles those that it lets pass, by name and content
 public record AlreadyComparedReleaseFiles(
-    Set<FindingFingerprint> reported, Set<FindingFingerprint> explained) {
-  static FindingFingerprint key(FindingFingerprint file) {
+    Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
+  static FindingFingerprint toFileNameKey(FindingFingerprint file) {
     return new FindingFingerprint(
-        ArchiveMemberPaths.name(file.path()), file.sha256(), file.source());
+        ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
   }
 
   /// Whether the wheels differ just as the file's source and the commit do, and that has its
   /// finding.
-  boolean reports(VerificationFinding inWheel, PredictedWheelContents plan) {
-    return inWheel
-        .identity()
+  boolean isAlreadyReported(
+      VerificationFinding wheelFinding, PredictedWheelContents predictedContents) {
+    return wheelFinding
+        .fingerprint()
         .filter(file ->
-            reported.contains(file)
-                || plan.source(file.path())
+            reportedFiles.contains(file)
+                || predictedContents
+                    .findSourcePath(file.path())
                     .map(path -> new FindingFingerprint(path, file.sha256(), file.source()))
-                    .filter(reported::contains)
+                    .filter(reportedFiles::contains)
                     .isPresent())
         .isPresent();
   }
 
-  boolean explains(VerificationFinding inWheel) {
-    return inWheel
-        .identity()
-        .map(AlreadyComparedReleaseFiles::key)
-        .filter(explained::contains)
+  boolean isAlreadyAccepted(VerificationFinding wheelFinding) {
+    return wheelFinding
+        .fingerprint()
+        .map(AlreadyComparedReleaseFiles::toFileNameKey)
+        .filter(acceptedFiles::contains)
         .isPresent();
   }
 }

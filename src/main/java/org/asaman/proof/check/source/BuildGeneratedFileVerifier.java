@@ -35,107 +35,125 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 /// The release decides only two inputs of the build: its version, and the version of Cython.
 record BuildGeneratedFileVerifier(
     Release release,
-    ReleaseFilesWithGitBlobIds files,
-    CommitFileTree project,
-    PublishedWheelRebuilder builds,
-    ReleaseToCommitFindingCollector left) {
+    ReleaseFilesWithGitBlobIds releaseFiles,
+    CommitFileTree commitFiles,
+    PublishedWheelRebuilder rebuilder,
+    ReleaseToCommitFindingCollector remainingFindings) {
 
   void run(ProjectConfig config) throws InterruptedException {
-    Path work = builds.store().createTempFolder("commit");
+    Path workDirectory = rebuilder.store().createTempFolder("commit");
     try {
 
-      Set<String> built = Set.of();
-      try (ReleaseFilesWithGitBlobIds made =
+      Set<String> builtPaths = Set.of();
+      try (ReleaseFilesWithGitBlobIds builtFiles =
           build(
-              builds.readCommit(
-                  project.commit(), release, settings(config, release, project.folder())),
-              work)) {
-        built = made.files().paths();
-        compare(made);
+              rebuilder.readCommit(
+                  commitFiles.commit(),
+                  release,
+                  createBuildConfig(config, release, commitFiles.projectDirectory())),
+              workDirectory)) {
+        builtPaths = builtFiles.files().paths();
+        clearReproducedFindings(builtFiles);
       } catch (AsamanException e) {
-        failed(e);
+        recordBuildFailure(e);
       }
       try {
-        new CythonGeneratedFileVerifier(release, files, project, builds, left).run(built, work);
+        new CythonGeneratedFileVerifier(
+                release, releaseFiles, commitFiles, rebuilder, remainingFindings)
+            .verify(builtPaths, workDirectory);
       } catch (AsamanException e) {
-        failed(e);
+        recordBuildFailure(e);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(work, "cannot be written", e);
+      throw AsamanException.badFile(workDirectory, "cannot be written", e);
     } finally {
-      builds.store().deleteTempFolder(work);
+      rebuilder.store().deleteTempFolder(workDirectory);
     }
   }
 
-  private void failed(AsamanException e) {
+  private void recordBuildFailure(AsamanException e) {
     if (e.problem().isTransient()) {
       throw e;
     }
-    left.buildFailed(ProblemFormatter.lines(e.problem()).getFirst());
+    remainingFindings.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
   }
 
-  private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path work)
+  private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path workDirectory)
       throws InterruptedException {
 
     PublishedWheelRebuilder.ToolSelection.Resolved tools =
         new PublishedWheelRebuilder.ToolSelection.Resolved(
-            Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
+            Stream.concat(
+                    source.config().extraBuildRequires().stream(), findCythonRequirement().stream())
                 .toList(),
-            project.commit().time().plus(Duration.ofDays(1)));
-    if (files.isWheel()) {
-      PublishedWheelRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
+            commitFiles.commit().time().plus(Duration.ofDays(1)));
+    if (releaseFiles.isWheel()) {
+      PublishedWheelRebuilder.RebuiltWheel builtWheel =
+          rebuilder.build(source, tools, BuildVariant.NONE);
       return ReleaseFilesWithGitBlobIds.read(
-          made.fileName(), builds.store().verifiedPath(made.digest()), builds.store());
+          builtWheel.fileName(),
+          rebuilder.store().verifiedPath(builtWheel.digest()),
+          rebuilder.store());
     }
-    Path made = builds.buildSdist(source, tools, BuildVariant.NONE, work);
+    Path builtSdist = rebuilder.buildSdist(source, tools, BuildVariant.NONE, workDirectory);
     return ReleaseFilesWithGitBlobIds.read(
-        String.valueOf(made.getFileName()), made, builds.store());
+        String.valueOf(builtSdist.getFileName()), builtSdist, rebuilder.store());
   }
 
-  private Optional<String> cython() {
-    return left.ledger.all().stream()
-        .map(VerificationFinding::member)
-        .filter(path -> CythonGeneratedFileDetector.hasSource(path, project))
+  private Optional<String> findCythonRequirement() {
+    return remainingFindings.findings.sortedFindings().stream()
+        .map(VerificationFinding::path)
+        .filter(path -> CythonGeneratedFileDetector.hasCythonSource(path, commitFiles))
         .flatMap(path ->
-            files.files().content(path).flatMap(CythonGeneratedFileDetector::version).stream())
+            releaseFiles
+                .files()
+                .readBytes(path)
+                .flatMap(CythonGeneratedFileDetector::parseCythonVersion)
+                .stream())
         .findFirst()
         .map(version -> "cython==" + version);
   }
 
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
   /// commit's.
-  static PackageBuildConfig settings(ProjectConfig config, Release release, String folder) {
-    PackageBuildConfig own = config.forPackage(release.name(), release.version());
-    return own.filterByStage(PackageSettingDefinition.Stage.BUILD)
-        .with(PackageSettings.DIRECTORY, ArchiveMemberPaths.normal(folder));
+  static PackageBuildConfig createBuildConfig(
+      ProjectConfig config, Release release, String projectDirectory) {
+    PackageBuildConfig packageConfig = config.forPackage(release.name(), release.version());
+    return packageConfig
+        .filterByStage(PackageSettingDefinition.Stage.BUILD)
+        .with(PackageSettings.DIRECTORY, ArchiveMemberPaths.normalize(projectDirectory));
   }
 
-  private void compare(ReleaseFilesWithGitBlobIds made) {
+  private void clearReproducedFindings(ReleaseFilesWithGitBlobIds builtFiles) {
 
-    for (VerificationFinding found : left.ledger.all()) {
-      String path = found.member();
-      FileContentFingerprint file = made.files().has(path) ? made.files().fingerprint(path) : null;
+    for (VerificationFinding finding : remainingFindings.findings.sortedFindings()) {
+      String path = finding.path();
+      FileContentFingerprint builtFingerprint =
+          builtFiles.files().hasFile(path) ? builtFiles.files().fingerprint(path) : null;
       // An equal copy does not show that both builds install it.
-      if (found.rule() == FindingType.EXECUTABLE_BIT
-          || found.rule() == FindingType.SHARED_DESTINATION
-          || (found.rule() == FindingType.NOT_DECLARED_IN_COMMIT
+      if (finding.type() == FindingType.EXECUTABLE_BIT
+          || finding.type() == FindingType.SHARED_DESTINATION
+          || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
               && !isMetadata(path)
-              && project.has(path))) {
+              && commitFiles.hasFile(path))) {
         continue;
       }
-      if (file == null
-          ? !found.published()
-          : files.files().has(path) && file.equals(files.files().fingerprint(path))) {
-        left.explained(path);
-      } else if (file != null
-          && meaning(made.files(), path)
-              .filter(one -> meaning(files.files(), path).equals(Optional.of(one)))
+      if (builtFingerprint == null
+          ? !finding.existsInPublished()
+          : releaseFiles.files().hasFile(path)
+              && builtFingerprint.equals(releaseFiles.files().fingerprint(path))) {
+        remainingFindings.markExplained(path);
+      } else if (builtFingerprint != null
+          && readComparableMetadata(builtFiles.files(), path)
+              .filter(builtMetadata ->
+                  readComparableMetadata(releaseFiles.files(), path)
+                      .equals(Optional.of(builtMetadata)))
               .isPresent()) {
-        left.explained(path);
-      } else if (found.rule() == FindingType.NOT_CHECKED) {
-        left.ledger.notChecked(
+        remainingFindings.markExplained(path);
+      } else if (finding.type() == FindingType.NOT_CHECKED) {
+        remainingFindings.findings.addUncheckedFile(
             path,
-            file == null
+            builtFingerprint == null
                 ? "a build of the commit does not make it"
                 : "a build of the commit gives other content");
       }
@@ -143,25 +161,28 @@ record BuildGeneratedFileVerifier(
   }
 
   static boolean isMetadata(String path) {
-    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isInfo(path);
+    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
   }
 
   /// What must be equal in two builds of a file of metadata.
-  private static Optional<Object> meaning(FileTree tree, String path) {
-    return tree.content(path).filter(_ -> isMetadata(path)).map(content -> meaning(path, content));
+  private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
+    return tree.readBytes(path)
+        .filter(_ -> isMetadata(path))
+        .map(content -> parseComparableMetadata(path, content));
   }
 
-  private static Object meaning(String path, byte[] content) {
-    Digest exact = Digest.ofUtf8(FileContentClassifier.text(content));
-    return switch (ArchiveMemberPaths.name(path)) {
+  private static Object parseComparableMetadata(String path, byte[] content) {
+    Digest contentDigest = Digest.ofUtf8(FileContentClassifier.decodeLatin1(content));
+    return switch (ArchiveMemberPaths.fileName(path)) {
       case "PKG-INFO", "METADATA" -> CoreMetadata.parse(content);
       case "requires.txt" ->
-          DeclaredRequirement.ofEgg(FileContentClassifier.text(content)).stream()
+          DeclaredRequirement.parseEggRequiresTxt(FileContentClassifier.decodeLatin1(content))
+              .stream()
               .map(DeclaredRequirement::text)
               .collect(Collectors.toSet());
       case "entry_points.txt" ->
-          EntryPoints.parse(content).<Object>map(points -> points).orElse(exact);
-      default -> exact;
+          EntryPoints.parse(content).<Object>map(entryPoints -> entryPoints).orElse(contentDigest);
+      default -> contentDigest;
     };
   }
 }

@@ -44,27 +44,29 @@ import org.asaman.proof.tree.WheelFileTree;
 /// The commit's build takes from the release only the versions of its tools and the options of the
 /// recipe.
 ///
-/// @param file the sdist, or the wheel of a release without one
-/// @param commit gives the commit as a source, or throws why it cannot
+/// @param fileName the sdist, or the wheel of a release without one
+/// @param commitSource gives the commit as a source, or throws why it cannot
 public record CommitAndReleaseWheelComparer(
     Release release,
-    String file,
-    Digest content,
-    Supplier<SourcePackage> commit,
-    AlreadyComparedReleaseFiles screened,
-    List<PublishedWheelRebuilder> pythons,
+    String fileName,
+    Digest fileDigest,
+    Supplier<SourcePackage> commitSource,
+    AlreadyComparedReleaseFiles comparedFiles,
+    List<PublishedWheelRebuilder> rebuilders,
     ProjectConfig config) {
   /// Reads a commit while its repository is open.
-  public static Supplier<SourcePackage> read(
+  public static Supplier<SourcePackage> readCommitSource(
       GitCommitTree tree,
-      String folder,
+      String projectDirectory,
       Release release,
-      PublishedWheelRebuilder builds,
+      PublishedWheelRebuilder rebuilder,
       ProjectConfig config) {
     try {
       SourcePackage source =
-          builds.readCommit(
-              tree, release, BuildGeneratedFileVerifier.settings(config, release, folder));
+          rebuilder.readCommit(
+              tree,
+              release,
+              BuildGeneratedFileVerifier.createBuildConfig(config, release, projectDirectory));
       return () -> source;
     } catch (AsamanException e) {
       return () -> {
@@ -75,235 +77,259 @@ public record CommitAndReleaseWheelComparer(
 
   /// What the two wheels install differently. Only a commit that cannot be built at all is a note.
   ///
-  /// @param attempt how the published wheel was rebuilt, if it was
-  public List<VerificationFinding> compare(LocalRebuildSummary attempt)
+  /// @param rebuildSummary how the published wheel was rebuilt, if it was
+  public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
       throws InterruptedException {
     try {
-      SourcePackage source = commit.get();
-      PreconfiguredPackageBuilder plain =
-          PreconfiguredPackageBuilder.plain(source, pythons.getFirst());
-      ReleaseWheelWithBuilder reference;
+      SourcePackage source = commitSource.get();
+      PreconfiguredPackageBuilder defaultBuilder =
+          PreconfiguredPackageBuilder.createDefault(source, rebuilders.getFirst());
+      ReleaseWheelWithBuilder releaseWheel;
       try {
-        reference = reference(attempt, plain, source);
+        releaseWheel = resolveReleaseWheel(rebuildSummary, defaultBuilder, source);
       } catch (AsamanException e) {
-        VerificationFinding broken = broken(e);
-        Built _ = build(source, List.of(plain));
-        return List.of(broken);
+        VerificationFinding brokenSdistFinding = createBrokenSdistFinding(e);
+        CommitBuild _ = buildWithFallback(source, List.of(defaultBuilder));
+        return List.of(brokenSdistFinding);
       }
       // No tool or recipe that the release names may keep the commit from being built.
-      return compare(
-          reference,
+      return compareWheels(
+          releaseWheel,
           source,
-          build(
+          buildWithFallback(
               source,
-              Stream.of(reference.way(), reference.way().withAnyVersions(), plain)
+              Stream.of(
+                      releaseWheel.builder(),
+                      releaseWheel.builder().withUnpinnedTools(),
+                      defaultBuilder)
                   .distinct()
                   .toList()));
     } catch (AsamanException e) {
-      return notBuilt(ProblemFormatter.oneLine(unlessTemporary(e)));
+      return createNotBuiltNote(ProblemFormatter.oneLine(rethrowIfTransient(e)));
     }
   }
 
-  private record Built(
-      PreconfiguredPackageBuilder way, PublishedWheelRebuilder.RebuiltWheel wheel) {}
+  private record CommitBuild(
+      PreconfiguredPackageBuilder builder, PublishedWheelRebuilder.RebuiltWheel wheel) {}
 
   /// Takes the first way that gives a readable wheel of the release.
-  private Built build(SourcePackage source, List<PreconfiguredPackageBuilder> ways)
+  private CommitBuild buildWithFallback(
+      SourcePackage source, List<PreconfiguredPackageBuilder> builders)
       throws InterruptedException {
     try {
-      PublishedWheelRebuilder.RebuiltWheel made = ways.getFirst().build(source);
-      open(made).close();
-      if (WheelName.tryParse(made.fileName())
+      PublishedWheelRebuilder.RebuiltWheel builtWheel = builders.getFirst().build(source);
+      openWheel(builtWheel).close();
+      if (WheelName.tryParse(builtWheel.fileName())
           .filter(name -> name.release().isBuildOf(release))
           .isEmpty()) {
-        throw AsamanException.badWheel(made.fileName(), "is not of this release");
+        throw AsamanException.badWheel(builtWheel.fileName(), "is not of this release");
       }
-      return new Built(ways.getFirst(), made);
+      return new CommitBuild(builders.getFirst(), builtWheel);
     } catch (AsamanException e) {
-      if (e.problem().isTransient() || ways.size() == 1) {
+      if (e.problem().isTransient() || builders.size() == 1) {
         throw e;
       }
-      return build(source, ways.subList(1, ways.size()));
+      return buildWithFallback(source, builders.subList(1, builders.size()));
     }
   }
 
   /// A failure from here on adds a finding, and removes none.
-  private List<VerificationFinding> compare(
-      ReleaseWheelWithBuilder reference, SourcePackage source, Built built)
+  private List<VerificationFinding> compareWheels(
+      ReleaseWheelWithBuilder releaseWheel, SourcePackage source, CommitBuild commitBuild)
       throws InterruptedException {
-    List<VerificationFinding> found = new ArrayList<>();
+    List<VerificationFinding> findings = new ArrayList<>();
     try (SdistFileTree tree =
         SdistFileTree.read(
             source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
       Supplier<StaticallyAnalyzedProject> project =
           new Lazy<>(() ->
-              StaticallyAnalyzedProject.read(
-                  PathMappedFileTree.below(
-                      tree, ArchiveMemberPaths.asFolder(source.config().directory())),
+              StaticallyAnalyzedProject.analyze(
+                  PathMappedFileTree.ofSubdirectory(
+                      tree, ArchiveMemberPaths.toDirectoryPath(source.config().directory())),
                   release));
-      found.addAll(differences(reference, built.wheel(), project));
-      soften(found, () -> sameThroughSdist(reference, built.way(), source, project));
-      soften(found, () -> unstable(reference, source, built));
-      if (DistributionFileId.isSdist(file) && reference.way().recipe().isEmpty()) {
+      findings.addAll(findDifferences(releaseWheel, commitBuild.wheel(), project));
+      downgradeExplainedFindings(
+          findings,
+          () -> explainByBuildViaSdist(releaseWheel, commitBuild.builder(), source, project));
+      downgradeExplainedFindings(
+          findings, () -> explainByNondeterminism(releaseWheel, source, commitBuild));
+      if (DistributionFileId.isSdist(fileName) && releaseWheel.builder().recipe().isEmpty()) {
         try (SdistFileTree sdist =
-                SdistFileTree.read(file, store().verifiedPath(content), store());
-            WheelFileTree wheel = open(built.wheel())) {
-          PkgInfoRequirementsCheck.compare(reference.name(), sdist, wheel, project)
-              .ifPresent(found::add);
+                SdistFileTree.read(fileName, store().verifiedPath(fileDigest), store());
+            WheelFileTree wheel = openWheel(commitBuild.wheel())) {
+          PkgInfoRequirementsCheck.compare(releaseWheel.name(), sdist, wheel, project)
+              .ifPresent(findings::add);
         }
       }
     } catch (AsamanException e) {
-      found.add(broken(e));
+      findings.add(createBrokenSdistFinding(e));
     }
-    return found;
+    return findings;
   }
 
   /// Makes notes of the findings that a further build of the commit explains. One that fails
   /// explains nothing.
-  private static void soften(
-      List<VerificationFinding> found, ValueOrProblem.Step<Predicate<VerificationFinding>> further)
+  private static void downgradeExplainedFindings(
+      List<VerificationFinding> findings,
+      ValueOrProblem.Step<Predicate<VerificationFinding>> extraBuild)
       throws InterruptedException {
     try {
-      if (!found.stream().allMatch(VerificationFinding::isNote)) {
-        Predicate<VerificationFinding> explained = further.run();
-        found.replaceAll(one -> explained.test(one) ? one.asNote() : one);
+      if (!findings.stream().allMatch(VerificationFinding::isNote)) {
+        Predicate<VerificationFinding> isExplained = extraBuild.run();
+        findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
       }
     } catch (AsamanException e) {
-      Problem _ = unlessTemporary(e);
+      Problem _ = rethrowIfTransient(e);
     }
   }
 
-  private VerificationFinding broken(AsamanException e) {
-    return VerificationFinding.of(FindingType.BROKEN_SDIST, file)
-        .naming(
+  private VerificationFinding createBrokenSdistFinding(AsamanException e) {
+    return VerificationFinding.of(FindingType.BROKEN_SDIST, fileName)
+        .withHeadlineDetail(
             new FindingHeadlineDetail.Remark(
-                FindingCollector.shown(ProblemFormatter.oneLine(unlessTemporary(e)))));
+                FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
   }
 
   /// The note that leaves the answer to the screen.
-  public List<VerificationFinding> notBuilt(String why) {
+  public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
-        VerificationFinding.of(FindingType.NOT_CHECKED, file)
-            .naming(
+        VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
+            .withHeadlineDetail(
                 new FindingHeadlineDetail.Remark(
-                    FindingCollector.shown("no build of the commit confirms it: " + why)))
+                    FindingCollector.sanitizeDetail(
+                        "no build of the commit confirms it: " + reason)))
             .asNote());
   }
 
-  private ReleaseWheelWithBuilder reference(
-      LocalRebuildSummary attempt, PreconfiguredPackageBuilder plain, SourcePackage source)
+  private ReleaseWheelWithBuilder resolveReleaseWheel(
+      LocalRebuildSummary rebuildSummary,
+      PreconfiguredPackageBuilder defaultBuilder,
+      SourcePackage source)
       throws InterruptedException {
-    PublishedWheelRebuilder first = pythons.getFirst();
-    if (!DistributionFileId.isSdist(file)) {
-      return ReleaseWheelWithBuilder.ofWheel(file, content, source, plain);
+    PublishedWheelRebuilder preferredRebuilder = rebuilders.getFirst();
+    if (!DistributionFileId.isSdist(fileName)) {
+      return ReleaseWheelWithBuilder.ofWheel(fileName, fileDigest, source, defaultBuilder);
     }
-    return attempt.recipe().isEmpty()
-        ? ReleaseWheelWithBuilder.ofSdist(sdist(file, content), plain)
+    return rebuildSummary.recipe().isEmpty()
+        ? ReleaseWheelWithBuilder.ofSdist(readCachedSdist(fileName, fileDigest), defaultBuilder)
         : ReleaseWheelWithBuilder.ofRebuild(
-            attempt,
-            first.readCachedSdist(file, content, release, PackageBuildConfig.NONE),
-            plain,
-            pythons);
+            rebuildSummary,
+            preferredRebuilder.readCachedSdist(
+                fileName, fileDigest, release, PackageBuildConfig.NONE),
+            defaultBuilder,
+            rebuilders);
   }
 
-  private SourcePackage sdist(String name, Digest archive) {
-    return pythons
+  private SourcePackage readCachedSdist(String name, Digest sdistDigest) {
+    return rebuilders
         .getFirst()
         .readCachedSdist(
-            name, archive, release, BuildGeneratedFileVerifier.settings(config, release, ""));
+            name,
+            sdistDigest,
+            release,
+            BuildGeneratedFileVerifier.createBuildConfig(config, release, ""));
   }
 
   /// Most publishers build an sdist first, and the wheel from that. Such a wheel lacks what the
   /// settings leave out of the sdist.
-  private Predicate<VerificationFinding> sameThroughSdist(
-      ReleaseWheelWithBuilder reference,
-      PreconfiguredPackageBuilder way,
+  private Predicate<VerificationFinding> explainByBuildViaSdist(
+      ReleaseWheelWithBuilder releaseWheel,
+      PreconfiguredPackageBuilder builder,
       SourcePackage source,
       Supplier<StaticallyAnalyzedProject> project)
       throws InterruptedException {
-    try (ScratchFolder work = store().createScratchFolder("commit")) {
-      Path made = way.buildSdist(source, work.path());
-      Set<String> differing =
-          differences(
-                  reference,
-                  way.build(sdist(String.valueOf(made.getFileName()), store().putFile(made))),
+    try (ScratchFolder workDirectory = store().createScratchFolder("commit")) {
+      Path builtSdist = builder.buildSdist(source, workDirectory.path());
+      Set<String> differingPaths =
+          findDifferences(
+                  releaseWheel,
+                  builder.build(
+                      readCachedSdist(
+                          String.valueOf(builtSdist.getFileName()), store().putFile(builtSdist))),
                   project)
               .stream()
-              .filter(one -> !one.isNote())
-              .map(VerificationFinding::member)
+              .filter(finding -> !finding.isNote())
+              .map(VerificationFinding::path)
               .collect(Collectors.toSet());
-      return one -> !differing.contains(one.member());
+      return finding -> !differingPaths.contains(finding.path());
     }
   }
 
   /// The files that differ only where two builds of the commit do, such as in a line with the time.
-  private Predicate<VerificationFinding> unstable(
-      ReleaseWheelWithBuilder reference, SourcePackage source, Built built)
+  private Predicate<VerificationFinding> explainByNondeterminism(
+      ReleaseWheelWithBuilder releaseWheel, SourcePackage source, CommitBuild commitBuild)
       throws InterruptedException {
     // The variable keeps the cache from answering.
-    SourcePackage again =
+    SourcePackage cacheBypassingSource =
         source.with(
             source
                 .installer()
                 .plus(
                     InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
-    try (WheelFileTree second = open(built.way().build(again));
-        WheelFileTree first = open(built.wheel());
-        WheelFileTree released =
+    try (WheelFileTree secondBuild = openWheel(commitBuild.builder().build(cacheBypassingSource));
+        WheelFileTree firstBuild = openWheel(commitBuild.wheel());
+        WheelFileTree releaseFiles =
             new WheelFileTree(
-                reference.name().fileName(), store().verifiedPath(reference.wheel()))) {
-      Set<String> paths =
-          WheelEquivalenceCheck.mismatches(release, first, second).stream()
-              .filter(one -> one.aspect() == WheelEquivalenceCheck.Aspect.CONTENT)
-              .map(WheelEquivalenceCheck.Mismatch::path)
-              .filter(path -> NondeterministicLineDetector.explains(first, second, released, path))
+                releaseWheel.name().fileName(), store().verifiedPath(releaseWheel.wheelDigest()))) {
+      Set<String> nondeterministicPaths =
+          WheelEquivalenceCheck.findMismatches(release, firstBuild, secondBuild).stream()
+              .filter(mismatch -> mismatch.kind() == WheelEquivalenceCheck.MismatchKind.CONTENT)
+              .map(WheelEquivalenceCheck.InstallMismatch::path)
+              .filter(path ->
+                  NondeterministicLineDetector.differsOnlyInVaryingLines(
+                      firstBuild, secondBuild, releaseFiles, path))
               .collect(Collectors.toSet());
       // The wheel chooses the recipe, and may choose one that makes the commit unstable.
-      boolean excused =
-          !paths.isEmpty()
-              && (reference.way().recipe().isEmpty()
+      boolean isNondeterminismAccepted =
+          !nondeterministicPaths.isEmpty()
+              && (releaseWheel.builder().recipe().isEmpty()
                   || compare(LocalRebuildSummary.NONE).stream()
                       .allMatch(VerificationFinding::isNote));
-      return one -> excused && paths.contains(one.member());
+      return finding -> isNondeterminismAccepted && nondeterministicPaths.contains(finding.path());
     }
   }
 
-  private WheelFileTree open(PublishedWheelRebuilder.RebuiltWheel made) {
-    return new WheelFileTree(made.fileName(), store().verifiedPath(made.digest()));
+  private WheelFileTree openWheel(PublishedWheelRebuilder.RebuiltWheel builtWheel) {
+    return new WheelFileTree(builtWheel.fileName(), store().verifiedPath(builtWheel.digest()));
   }
 
-  private List<VerificationFinding> differences(
-      ReleaseWheelWithBuilder reference,
-      PublishedWheelRebuilder.RebuiltWheel made,
+  private List<VerificationFinding> findDifferences(
+      ReleaseWheelWithBuilder releaseWheel,
+      PublishedWheelRebuilder.RebuiltWheel builtWheel,
       Supplier<StaticallyAnalyzedProject> project) {
     return WheelByDigestComparer.compare(
-            reference.name(), reference.wheel(), made, project, store())
+            releaseWheel.name(), releaseWheel.wheelDigest(), builtWheel, project, store())
         .stream()
-        .filter(one -> !screened.reports(one, project.get().plan()))
+        .filter(
+            finding -> !comparedFiles.isAlreadyReported(finding, project.get().predictedContents()))
         // The rebuild of the published wheel has reported it.
-        .filter(one ->
-            one.rule() != FindingType.SHARED_DESTINATION || reference.way().recipe().isEmpty())
-        .map(this::restated)
+        .filter(finding ->
+            finding.type() != FindingType.SHARED_DESTINATION
+                || releaseWheel.builder().recipe().isEmpty())
+        .map(this::toCommitFinding)
         .toList();
   }
 
   /// Built machine code has no digest that holds on other machines, so a decision on it holds for
   /// the release's file.
-  private VerificationFinding restated(VerificationFinding found) {
-    if (found.rule().isAboutEntries()) {
-      return found;
+  private VerificationFinding toCommitFinding(VerificationFinding finding) {
+    if (finding.type().isAboutArchiveStructure()) {
+      return finding;
     }
-    VerificationFinding restated =
-        found
-            .as(FindingType.NOT_BUILT_FROM_COMMIT)
-            .identified(found.identity().filter(_ -> !found.isMachineCode()));
+    VerificationFinding commitFinding =
+        finding
+            .withType(FindingType.NOT_BUILT_FROM_COMMIT)
+            .withFingerprint(finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()));
     // One compiler built both, unless the release has only its wheel.
     boolean differs =
-        found.differs() || (found.isMachineCode() && DistributionFileId.isSdist(file));
-    return differs && !screened.explains(found) ? restated : restated.asNote();
+        finding.isMismatch()
+            || (finding.isUnprovenMachineCode() && DistributionFileId.isSdist(fileName));
+    return differs && !comparedFiles.isAlreadyAccepted(finding)
+        ? commitFinding
+        : commitFinding.asNote();
   }
 
-  private static Problem unlessTemporary(AsamanException e) {
+  private static Problem rethrowIfTransient(AsamanException e) {
     if (e.problem().isTransient()) {
       throw e;
     }
@@ -311,6 +337,6 @@ public record CommitAndReleaseWheelComparer(
   }
 
   private DiskCacheStore store() {
-    return pythons.getFirst().store();
+    return rebuilders.getFirst().store();
   }
 }

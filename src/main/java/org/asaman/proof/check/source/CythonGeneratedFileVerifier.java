@@ -31,64 +31,74 @@ import org.asaman.proof.tree.SdistFileTree;
 /// The release decides only the version of Cython, and which of a few fixed commands runs.
 record CythonGeneratedFileVerifier(
     Release release,
-    ReleaseFilesWithGitBlobIds files,
-    CommitFileTree project,
-    PublishedWheelRebuilder builds,
-    ReleaseToCommitFindingCollector left) {
+    ReleaseFilesWithGitBlobIds releaseFiles,
+    CommitFileTree commitFiles,
+    PublishedWheelRebuilder rebuilder,
+    ReleaseToCommitFindingCollector collector) {
   /// Cython cannot take such a path for an option or a pattern.
-  private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
+  private static final Pattern SAFE_OUTPUT_PATH = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
-  private static final List<String> LANGUAGE_LEVELS = List.of("", "-3");
+  private static final List<String> LANGUAGE_LEVEL_OPTIONS = List.of("", "-3");
   private static final int HEAD_BYTES = 100;
-  private static final String BACKEND = "cython_backend.py";
+  private static final String BACKEND_FILE_NAME = "cython_backend.py";
 
-  private record Job(String output, Version cython, boolean cythonize) {
+  private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
     /// The output, then a Python module and its arguments.
-    String line(String level) {
-      String compiler = output.endsWith(".cpp") ? "cython --cplus" : "cython";
+    String formatJobLine(String languageLevelOption) {
+      String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
       return String.join(
-          " ", output, cythonize ? "Cython.Build.Cythonize" : compiler, level, source(output));
+          " ",
+          outputPath,
+          usesCythonize ? "Cython.Build.Cythonize" : compiler,
+          languageLevelOption,
+          toPyxPath(outputPath));
     }
   }
 
-  /// @param built the paths that the commit's own build gives, and so decides
-  void run(Set<String> built, Path work) throws IOException, InterruptedException {
-    List<Job> jobs = jobs(built);
+  /// @param alreadyBuiltPaths the paths that the commit's own build gives, and so decides
+  void verify(Set<String> alreadyBuiltPaths, Path workDirectory)
+      throws IOException, InterruptedException {
+    List<CythonJob> jobs = findJobs(alreadyBuiltPaths);
     if (jobs.isEmpty()) {
       return;
     }
     // One version only, or a release could ask for any number of builds.
-    Version cython = jobs.getFirst().cython();
-    jobs.removeIf(job -> !job.cython().equals(cython));
+    Version cythonVersion = jobs.getFirst().cythonVersion();
+    jobs.removeIf(job -> !job.cythonVersion().equals(cythonVersion));
     PublishedWheelRebuilder.ToolSelection.Resolved tools =
         new PublishedWheelRebuilder.ToolSelection.Resolved(
-            List.of("cython==" + cython, "setuptools"),
-            project.commit().time().plus(Duration.ofDays(1)));
-    Path wrapper = wrap(work);
-    for (String level : LANGUAGE_LEVELS) {
-      Files.write(wrapper.resolve("jobs"), jobs.stream().map(job -> job.line(level)).toList());
-      Path out = Files.createTempDirectory(work, "out");
+            List.of("cython==" + cythonVersion, "setuptools"),
+            commitFiles.commit().time().plus(Duration.ofDays(1)));
+    Path wrapperProject = createWrapperProject(workDirectory);
+    for (String languageLevelOption : LANGUAGE_LEVEL_OPTIONS) {
+      Files.write(
+          wrapperProject.resolve("jobs"),
+          jobs.stream().map(job -> job.formatJobLine(languageLevelOption)).toList());
+      Path outputDirectory = Files.createTempDirectory(workDirectory, "out");
       Path archive =
-          builds.buildSdist(
-              builds.readFolder(wrapper, release, PackageBuildConfig.NONE, out),
+          rebuilder.buildSdist(
+              rebuilder.readFolder(
+                  wrapperProject, release, PackageBuildConfig.NONE, outputDirectory),
               tools,
               BuildVariant.NONE,
-              out);
-      Map<String, FileContentFingerprint> made;
-      try (ReleaseFilesWithGitBlobIds output =
+              outputDirectory);
+      Map<String, FileContentFingerprint> generatedFingerprints;
+      try (ReleaseFilesWithGitBlobIds generatedFiles =
           ReleaseFilesWithGitBlobIds.read(
-              String.valueOf(archive.getFileName()), archive, builds.store())) {
-        made =
-            output.files().paths().stream()
-                .collect(Collectors.toMap(path -> path, output.files()::fingerprint));
+              String.valueOf(archive.getFileName()), archive, rebuilder.store())) {
+        generatedFingerprints =
+            generatedFiles.files().paths().stream()
+                .collect(Collectors.toMap(path -> path, generatedFiles.files()::fingerprint));
       }
-      for (Job job : List.copyOf(jobs)) {
-        FileContentFingerprint file = made.get(job.output());
-        if (file != null && file.equals(files.files().fingerprint(job.output()))) {
-          left.explained(job.output());
+      for (CythonJob job : List.copyOf(jobs)) {
+        FileContentFingerprint fingerprint = generatedFingerprints.get(job.outputPath());
+        if (fingerprint != null
+            && fingerprint.equals(releaseFiles.files().fingerprint(job.outputPath()))) {
+          collector.markExplained(job.outputPath());
           jobs.remove(job);
-        } else if (file != null) {
-          left.ledger.notChecked(job.output(), "Cython " + cython + " gives other content");
+        } else if (fingerprint != null) {
+          collector.findings.addUncheckedFile(
+              job.outputPath(), "Cython " + cythonVersion + " gives other content");
         }
       }
       if (jobs.isEmpty()) {
@@ -97,49 +107,52 @@ record CythonGeneratedFileVerifier(
     }
   }
 
-  private List<Job> jobs(Set<String> built) {
+  private List<CythonJob> findJobs(Set<String> alreadyBuiltPaths) {
     Set<String> paths =
-        left.ledger.all().stream()
-            .filter(found -> found.rule() == FindingType.NOT_CHECKED)
-            .map(VerificationFinding::member)
-            .filter(OUTPUT.asMatchPredicate())
-            .filter(path -> !built.contains(path) && project.has(source(path)))
+        collector.findings.sortedFindings().stream()
+            .filter(finding -> finding.type() == FindingType.NOT_CHECKED)
+            .map(VerificationFinding::path)
+            .filter(SAFE_OUTPUT_PATH.asMatchPredicate())
+            .filter(
+                path -> !alreadyBuiltPaths.contains(path) && commitFiles.hasFile(toPyxPath(path)))
             .collect(Collectors.toSet());
-    List<Job> jobs = new ArrayList<>();
-    if (files.files() instanceof SdistFileTree sdist && !paths.isEmpty()) {
-      sdist.pass((path, in) -> {
+    List<CythonJob> jobs = new ArrayList<>();
+    if (releaseFiles.files() instanceof SdistFileTree sdist && !paths.isEmpty()) {
+      sdist.forEachFile((path, in) -> {
         if (paths.contains(path)) {
           byte[] head = in.readNBytes(HEAD_BYTES);
-          boolean cythonize = FileContentClassifier.text(head).contains("BEGIN: Cython Metadata");
-          CythonGeneratedFileDetector.version(head)
-              .ifPresent(version -> jobs.add(new Job(path, version, cythonize)));
+          boolean usesCythonize =
+              FileContentClassifier.decodeLatin1(head).contains("BEGIN: Cython Metadata");
+          CythonGeneratedFileDetector.parseCythonVersion(head)
+              .ifPresent(version -> jobs.add(new CythonJob(path, version, usesCythonize)));
         }
       });
     }
     return jobs;
   }
 
-  private static String source(String output) {
-    return FilenameUtils.removeExtension(output) + ".pyx";
+  private static String toPyxPath(String outputPath) {
+    return FilenameUtils.removeExtension(outputPath) + ".pyx";
   }
 
   /// Puts the commit inside a project whose backend runs the jobs.
-  private Path wrap(Path work) throws IOException {
-    Path wrapper = Files.createDirectory(work.resolve("cython"));
-    project.commit().export(Files.createDirectory(wrapper.resolve("tree")));
+  private Path createWrapperProject(Path workDirectory) throws IOException {
+    Path wrapperProject = Files.createDirectory(workDirectory.resolve("cython"));
+    commitFiles.commit().export(Files.createDirectory(wrapperProject.resolve("tree")));
     Files.writeString(
-        wrapper.resolve(BACKEND), ClasspathResources.text("proof/check/source/" + BACKEND));
+        wrapperProject.resolve(BACKEND_FILE_NAME),
+        ClasspathResources.text("proof/check/source/" + BACKEND_FILE_NAME));
     Files.writeString(
-        wrapper.resolve("pyproject.toml"),
+        wrapperProject.resolve("pyproject.toml"),
         "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");
     Files.writeString(
-        wrapper.resolve("PKG-INFO"),
+        wrapperProject.resolve("PKG-INFO"),
         "Metadata-Version: 2.1\nName: %s\nVersion: %s\n"
             .formatted(release.name().value(), release.version()));
     Files.writeString(
-        wrapper.resolve("name"),
+        wrapperProject.resolve("name"),
         release.name().value().replace('-', '_') + "-" + release.version());
-    Files.writeString(wrapper.resolve("folder"), project.folder());
-    return wrapper;
+    Files.writeString(wrapperProject.resolve("folder"), commitFiles.projectDirectory());
+    return wrapperProject;
   }
 }

@@ -11,44 +11,53 @@ import org.asaman.proof.tree.WheelFileTree;
 /// A file that two builds of one commit write differently. That excuses only the lines that vary.
 final class NondeterministicLineDetector {
   /// Stands for lines that vary. No real line can equal it.
-  private static final String GAP = "\n";
+  private static final String VARYING_LINES_MARKER = "\n";
 
   private NondeterministicLineDetector() {}
 
-  static boolean explains(
-      WheelFileTree first, WheelFileTree second, WheelFileTree released, String path) {
-    if (!released.has(path)) {
-      return !first.has(path) || !second.has(path);
+  static boolean differsOnlyInVaryingLines(
+      WheelFileTree firstBuild,
+      WheelFileTree secondBuild,
+      WheelFileTree releaseWheel,
+      String path) {
+    if (!releaseWheel.hasFile(path)) {
+      return !firstBuild.hasFile(path) || !secondBuild.hasFile(path);
     }
-    if (Stream.of(first, second, released)
-        .allMatch(wheel -> wheel.has(path) && FileContentClassifier.isElf(wheel.head(path, 4)))) {
+    if (Stream.of(firstBuild, secondBuild, releaseWheel)
+        .allMatch(wheel ->
+            wheel.hasFile(path) && FileContentClassifier.isElf(wheel.readFirstBytes(path, 4)))) {
       return true; // machine code has no lines
     }
-    List<List<String>> texts =
-        Stream.of(first, second, released)
-            .flatMap(wheel -> wheel.content(path).stream())
-            .map(bytes -> FileContentClassifier.text(bytes).lines().toList())
+    List<List<String>> linesPerWheel =
+        Stream.of(firstBuild, secondBuild, releaseWheel)
+            .flatMap(wheel -> wheel.readBytes(path).stream())
+            .map(bytes -> FileContentClassifier.decodeLatin1(bytes).lines().toList())
             .toList();
-    if (texts.size() < 3 || released.isLink(path)) {
+    if (linesPerWheel.size() < 3 || releaseWheel.isSymlink(path)) {
       return false;
     }
-    List<String> one = texts.get(0);
-    List<String> other = texts.get(1);
-    List<String> found = texts.get(2);
-    if (one.size() == other.size()) {
-      return found.size() == one.size()
-          && IntStream.range(0, one.size())
-              .allMatch(i -> !one.get(i).equals(other.get(i)) || one.get(i).equals(found.get(i)));
+    List<String> firstLines = linesPerWheel.get(0);
+    List<String> secondLines = linesPerWheel.get(1);
+    List<String> releaseLines = linesPerWheel.get(2);
+    if (firstLines.size() == secondLines.size()) {
+      return releaseLines.size() == firstLines.size()
+          && IntStream.range(0, firstLines.size())
+              .allMatch(i ->
+                  !firstLines.get(i).equals(secondLines.get(i))
+                      || firstLines.get(i).equals(releaseLines.get(i)));
     }
-    Set<String> stable = new HashSet<>(one);
-    stable.retainAll(new HashSet<>(other));
-    return List.of(outline(one, stable), outline(other, stable)).contains(outline(found, stable));
+    Set<String> stableLines = new HashSet<>(firstLines);
+    stableLines.retainAll(new HashSet<>(secondLines));
+    return List.of(
+            maskVaryingLines(firstLines, stableLines), maskVaryingLines(secondLines, stableLines))
+        .contains(maskVaryingLines(releaseLines, stableLines));
   }
 
-  private static List<String> outline(List<String> lines, Set<String> stable) {
+  private static List<String> maskVaryingLines(List<String> lines, Set<String> stableLines) {
     return IntStream.range(0, lines.size())
-        .filter(i -> i == 0 || stable.contains(lines.get(i)) || stable.contains(lines.get(i - 1)))
-        .mapToObj(i -> stable.contains(lines.get(i)) ? lines.get(i) : GAP)
+        .filter(i ->
+            i == 0 || stableLines.contains(lines.get(i)) || stableLines.contains(lines.get(i - 1)))
+        .mapToObj(i -> stableLines.contains(lines.get(i)) ? lines.get(i) : VARYING_LINES_MARKER)
         .toList();
   }
 }

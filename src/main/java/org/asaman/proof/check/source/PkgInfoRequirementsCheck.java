@@ -20,45 +20,48 @@ import org.asaman.proof.tree.WheelFileTree;
 /// wheel that it builds.
 final class PkgInfoRequirementsCheck {
   private static final String PKG_INFO = "PKG-INFO";
-  private static final String METADATA = WheelFileTree.INFO + "METADATA";
+  private static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
 
   private PkgInfoRequirementsCheck() {}
 
   /// How `PKG-INFO` differs from the commit's wheel. That is a note if only the form differs, or if
   /// it calls its requirements dynamic.
   static Optional<VerificationFinding> compare(
-      WheelName name,
+      WheelName wheelName,
       SdistFileTree sdist,
-      WheelFileTree built,
-      Supplier<StaticallyAnalyzedProject> commit) {
-    PathMappedFileTree wheel = built.installed(name.release());
-    byte[] stated = sdist.content(PKG_INFO).orElse(new byte[0]);
-    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(stated);
-    if (!sdist.has(PKG_INFO)
+      WheelFileTree commitWheel,
+      Supplier<StaticallyAnalyzedProject> commitProject) {
+    PathMappedFileTree installedFiles = commitWheel.toInstalledLayout(wheelName.release());
+    byte[] pkgInfo = sdist.readBytes(PKG_INFO).orElse(new byte[0]);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(pkgInfo);
+    if (!sdist.hasFile(PKG_INFO)
         || String.join(",", headers.values("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
-        || wheel
-            .content(METADATA)
-            .filter(own -> WheelEquivalenceCheck.isSameMetadata(stated, own))
+        || installedFiles
+            .readBytes(METADATA)
+            .filter(
+                wheelMetadata -> WheelEquivalenceCheck.isEquivalentMetadata(pkgInfo, wheelMetadata))
             .isPresent()) {
       return Optional.empty();
     }
-    PublishedAndExpectedFileTrees sides =
-        PublishedAndExpectedFileTrees.ofRebuild(
-            name,
+    PublishedAndExpectedFileTrees fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndRebuild(
+            wheelName,
             new PathMappedFileTree(sdist, new TreeMap<>(Map.of(METADATA, PKG_INFO))),
-            wheel,
-            commit);
-    FindingCollector ledger = new FindingCollector();
-    boolean differs = ledger.metadata(sides, METADATA, PKG_INFO);
+            installedFiles,
+            commitProject);
+    FindingCollector findings = new FindingCollector();
+    boolean differs = findings.addMetadataMismatch(fileTrees, METADATA, PKG_INFO);
     if (!differs) {
-      ledger.changed(FindingType.REQUIREMENTS, sides, METADATA, PKG_INFO);
+      findings.addChangedFile(FindingType.REQUIREMENTS, fileTrees, METADATA, PKG_INFO);
     }
-    VerificationFinding found =
-        sides.identify(
-            ledger.all().getFirst().as(FindingType.NOT_BUILT_FROM_COMMIT), sdist, METADATA);
+    VerificationFinding finding =
+        fileTrees.attachFingerprint(
+            findings.sortedFindings().getFirst().withType(FindingType.NOT_BUILT_FROM_COMMIT),
+            sdist,
+            METADATA);
     return Optional.of(
         differs && headers.values("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
-            ? found
-            : found.asNote());
+            ? finding
+            : finding.asNote());
   }
 }

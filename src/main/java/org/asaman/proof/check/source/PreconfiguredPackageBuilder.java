@@ -21,52 +21,55 @@ import org.asaman.proof.recipe.RebuildRecipe;
 ///
 /// @param tools the versions of its build tools
 record PreconfiguredPackageBuilder(
-    ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Optional<RebuildRecipe> recipe) {
-  private static final SdistFileListing PLAIN_FILES =
+    ToolSelection.Resolved tools,
+    PublishedWheelRebuilder rebuilder,
+    Optional<RebuildRecipe> recipe) {
+  private static final SdistFileListing EMPTY_LISTING =
       new SdistFileListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
   /// that are older than the Python here may not run on it.
-  static PreconfiguredPackageBuilder plain(SourcePackage commit, PublishedWheelRebuilder builds) {
-    Instant day = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
+  static PreconfiguredPackageBuilder createDefault(
+      SourcePackage commit, PublishedWheelRebuilder rebuilder) {
+    Instant dayAfterCommit = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     return new PreconfiguredPackageBuilder(
         new ToolSelection.Resolved(
             List.of(),
-            PythonReleaseDates.releaseDate(builds.interpreter().minorVersion())
-                .filter(day::isBefore)
-                .orElse(day)),
-        builds,
+            PythonReleaseDates.releaseDate(rebuilder.interpreter().minorVersion())
+                .filter(dayAfterCommit::isBefore)
+                .orElse(dayAfterCommit)),
+        rebuilder,
         Optional.empty());
   }
 
-  PreconfiguredPackageBuilder withVersions(List<String> pins) {
+  PreconfiguredPackageBuilder withToolVersions(List<String> toolRequirements) {
     return new PreconfiguredPackageBuilder(
-        new ToolSelection.Resolved(pins, tools.cutoff()), builds, recipe);
+        new ToolSelection.Resolved(toolRequirements, tools.cutoff()), rebuilder, recipe);
   }
 
   /// The same with the newest tools of its day.
-  PreconfiguredPackageBuilder withAnyVersions() {
-    return withVersions(List.of());
+  PreconfiguredPackageBuilder withUnpinnedTools() {
+    return withToolVersions(List.of());
   }
 
   PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
-    return build(source, PLAIN_FILES);
+    return build(source, EMPTY_LISTING);
   }
 
   PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistFileListing listing)
       throws InterruptedException {
     return recipe.isPresent()
-        ? recipe.get().build(builds, source, listing, tools)
-        : PublisherBuildSettings.ofInstaller()
-            .build(builds, source, listing, tools, Optional.empty(), Optional.empty());
+        ? recipe.get().build(rebuilder, source, listing, tools)
+        : PublisherBuildSettings.ofPipBuild()
+            .build(rebuilder, source, listing, tools, Optional.empty(), Optional.empty());
   }
 
-  /// Places the sdist of a source in `work`.
-  Path buildSdist(SourcePackage source, Path work) throws InterruptedException {
-    return builds.buildSdist(
-        BuildToolVersionConstrainer.constrain(source, tools),
+  /// Places the sdist of a source in `workDirectory`.
+  Path buildSdist(SourcePackage source, Path workDirectory) throws InterruptedException {
+    return rebuilder.buildSdist(
+        BuildToolVersionConstrainer.addBuildConstraints(source, tools),
         new ToolSelection.Resolved(source.config().extraBuildRequires(), tools.cutoff()),
         BuildVariant.NONE,
-        work);
+        workDirectory);
   }
 }

@@ -34,116 +34,124 @@ public final class ReleaseToCommitComparer {
   /// The parts of a [GitRepositoryCheckResult] that the files decide.
   ///
   /// @param obstacles submodules that the release has files of, and that could not be fetched
-  /// @param strays files that pass only as long as no wheel installs them
-  public record Outcome(
-      List<GitRepositoryCheckResult.Obstacle> obstacles,
+  /// @param strayFileDetector files that pass only as long as no wheel installs them
+  public record ComparisonResult(
+      List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
-      List<VerificationFinding> unchecked,
+      List<VerificationFinding> uncheckedFindings,
       List<String> notes,
-      StraySdistFileInWheelDetector strays,
-      AlreadyComparedReleaseFiles screened) {}
+      StraySdistFileInWheelDetector strayFileDetector,
+      AlreadyComparedReleaseFiles comparedFiles) {}
 
   /// Compares, and builds the commit in the sandbox if any file remains.
   ///
-  /// @param folder of the project in the repository; empty for the top
-  /// @param builds one for each Python, the preferred one first. Without any, no code runs
-  public static Outcome compare(
+  /// @param projectDirectory of the project in the repository; empty for the top
+  /// @param rebuilders one for each Python, the preferred one first. Without any, no code runs
+  public static ComparisonResult compare(
       Release release,
-      ReleaseFilesWithGitBlobIds files,
+      ReleaseFilesWithGitBlobIds releaseFiles,
       GitCommitTree tree,
-      String folder,
-      List<PublishedWheelRebuilder> builds,
+      String projectDirectory,
+      List<PublishedWheelRebuilder> rebuilders,
       ProjectConfig config)
       throws InterruptedException {
-    CommitFileTree commit = new CommitFileTree(tree, folder, files);
-    StaticallyAnalyzedProject project = read(commit, files.files(), release);
-    ReleaseToCommitFindingCollector left = new ReleaseToCommitFindingCollector();
-    if (files.files() instanceof WheelFileTree wheel) {
-      compareWheel(WheelName.parse(files.fileName()), wheel, project, left.ledger);
-    } else if (files.files() instanceof SdistFileTree sdist) {
-      new SdistToCommitComparer(sdist, commit, project, left).run();
+    CommitFileTree commit = new CommitFileTree(tree, projectDirectory, releaseFiles);
+    StaticallyAnalyzedProject project = analyzeProject(commit, releaseFiles.files(), release);
+    ReleaseToCommitFindingCollector collector = new ReleaseToCommitFindingCollector();
+    if (releaseFiles.files() instanceof WheelFileTree wheel) {
+      compareWheel(WheelName.parse(releaseFiles.fileName()), wheel, project, collector.findings);
+    } else if (releaseFiles.files() instanceof SdistFileTree sdist) {
+      new SdistToCommitComparer(sdist, commit, project, collector).compare();
     }
-    for (PublishedWheelRebuilder python : builds) {
-      if (left.ledger.all().isEmpty()) {
+    for (PublishedWheelRebuilder rebuilder : rebuilders) {
+      if (collector.findings.sortedFindings().isEmpty()) {
         break;
       }
-      new BuildGeneratedFileVerifier(release, files, commit, python, left).run(config);
-      if (!dependsOnPython(commit, left.ledger) && !isCythonOutput(commit, left.ledger)) {
+      new BuildGeneratedFileVerifier(release, releaseFiles, commit, rebuilder, collector)
+          .run(config);
+      if (!mayDependOnPythonVersion(commit, collector.findings)
+          && !hasOnlyCythonFindings(commit, collector.findings)) {
         break;
       }
     }
-    otherProject(commit, project)
-        .ifPresent(fact ->
-            left.ledger.undeclared(
-                StaticallyAnalyzedProject.SETTINGS.stream()
-                    .filter(commit::has)
+    describeProjectMismatch(commit, project)
+        .ifPresent(description ->
+            collector.findings.addUndeclaredInCommit(
+                StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
+                    .filter(commit::hasFile)
                     .findFirst()
                     .orElse("PKG-INFO"),
-                fact));
-    if (!files.isWheel()
-        && !left.ledger.all().stream().allMatch(VerificationFinding::isNote)
-        && isGenerated(files.files(), project)) {
-      left.generated();
+                description));
+    if (!releaseFiles.isWheel()
+        && !collector.findings.sortedFindings().stream().allMatch(VerificationFinding::isNote)
+        && hasGeneratedBuildConfig(releaseFiles.files(), project)) {
+      collector.reportGeneratedBuildConfig();
     }
-    return left.outcome(files.files(), commit);
+    return collector.toResult(releaseFiles.files(), commit);
   }
 
   /// A submodule inside a package counts even if the release leaves it out.
-  private static StaticallyAnalyzedProject read(
-      CommitFileTree commit, FileTree published, Release release) {
-    commit.prefetch(StaticallyAnalyzedProject.USUAL_FILES);
-    if (published instanceof SdistFileTree sdist) {
-      CommitToSdistPathMapper.apply(commit, sdist);
+  private static StaticallyAnalyzedProject analyzeProject(
+      CommitFileTree commit, FileTree publishedFiles, Release release) {
+    commit.prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
+    if (publishedFiles instanceof SdistFileTree sdist) {
+      CommitToSdistPathMapper.remapCommitPaths(commit, sdist);
     }
-    StaticallyAnalyzedProject project = StaticallyAnalyzedProject.read(commit, release);
-    return commit.enter(project.plan()::isInPackage)
-        ? StaticallyAnalyzedProject.read(commit, release)
+    StaticallyAnalyzedProject project = StaticallyAnalyzedProject.analyze(commit, release);
+    return commit.loadSubmodules(project.predictedContents()::isSourcePathInPackage)
+        ? StaticallyAnalyzedProject.analyze(commit, release)
         : project;
   }
 
   /// Whether the release's settings are not the commit's, and the commit has none with its name.
-  private static boolean isGenerated(FileTree sdist, StaticallyAnalyzedProject project) {
+  private static boolean hasGeneratedBuildConfig(
+      FileTree sdist, StaticallyAnalyzedProject project) {
     FileTree commit = project.files();
-    return StaticallyAnalyzedProject.SETTINGS.stream()
+    return StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
             .noneMatch(path ->
-                sdist.has(path)
-                    && commit.has(path)
-                    && sdist.fingerprint(path).sameLines(commit.fingerprint(path)))
+                sdist.hasFile(path)
+                    && commit.hasFile(path)
+                    && sdist.fingerprint(path).equalsIgnoringLineEndings(commit.fingerprint(path)))
         && project
             .metadata()
             .name()
             .map(name -> !project.release().hasName(name))
-            .orElse(!commit.has("setup.py"));
+            .orElse(!commit.hasFile("setup.py"));
   }
 
   /// A repository may hold other projects, such as samples. No build makes one of them the release.
-  private static Optional<String> otherProject(
+  private static Optional<String> describeProjectMismatch(
       CommitFileTree commit, StaticallyAnalyzedProject project) {
     Release release = project.release();
 
     Optional<String> name = project.metadata().name();
-    boolean amongTests = FileExecutionRisk.isTestOrSample(commit.folder());
-    boolean sample =
-        (name.isEmpty() && amongTests)
-            || ((name.isEmpty() || amongTests)
-                && commit.outer(StaticallyAnalyzedProject.SETTINGS).stream()
-                    .anyMatch(outer ->
-                        (name.isEmpty() && !commit.has("setup.py"))
-                            || StaticallyAnalyzedProject.read(outer, release).declaresRelease()));
+    boolean isInTestOrSampleDirectory = FileExecutionRisk.isTestOrSample(commit.projectDirectory());
+    boolean isSampleProject =
+        (name.isEmpty() && isInTestOrSampleDirectory)
+            || ((name.isEmpty() || isInTestOrSampleDirectory)
+                && commit
+                    .findAncestorTreesContaining(StaticallyAnalyzedProject.PROJECT_FILE_NAMES)
+                    .stream()
+                    .anyMatch(parentDirectory ->
+                        (name.isEmpty() && !commit.hasFile("setup.py"))
+                            || StaticallyAnalyzedProject.analyze(parentDirectory, release)
+                                .declaresReleaseName()));
     return name.filter(Predicate.not(release::hasName))
         .map("it is the project "::concat)
         .or(() ->
             project
                 .metadata()
                 .version()
-                .filter(text ->
-                    Version.tryParse(text)
+                .filter(versionText ->
+                    Version.tryParse(versionText)
                         .filter(version -> !version.equals(release.version()))
                         .isPresent())
-                .filter(text -> !VersionFromGitTagRule.outweighs(project, text))
+                .filter(
+                    versionText -> !VersionFromGitTagRule.tagOverridesVersion(project, versionText))
                 .map("it has the version "::concat))
         .or(() ->
-            Optional.of(commit.folder() + " is not the project's own folder").filter(_ -> sample));
+            Optional.of(commit.projectDirectory() + " is not the project's own folder")
+                .filter(_ -> isSampleProject));
   }
 
   /// For a wheel that has no source distribution.
@@ -151,36 +159,38 @@ public final class ReleaseToCommitComparer {
       WheelName name,
       WheelFileTree wheel,
       StaticallyAnalyzedProject project,
-      FindingCollector ledger) {
-    QuickCheckResult outcome = WheelToSdistComparer.compare(name, wheel, project);
-    for (VerificationFinding found : outcome.findings()) {
-      FindingType rule =
-          switch (found.rule()) {
+      FindingCollector findings) {
+    QuickCheckResult quickCheckResult = WheelToSdistComparer.compare(name, wheel, project);
+    for (VerificationFinding finding : quickCheckResult.findings()) {
+      FindingType findingType =
+          switch (finding.type()) {
             case ADDED_FILE, UNEXPECTED_MACHINE_CODE -> FindingType.NOT_IN_COMMIT;
             case CHANGED_FILE -> FindingType.CHANGED_SINCE_COMMIT;
             case MISSING_MODULE -> FindingType.ONLY_IN_COMMIT;
-            default -> found.rule();
+            default -> finding.type();
           };
-      ledger.add(found.as(rule));
+      findings.add(finding.withType(findingType));
     }
-    outcome.origins().stream()
-        .filter(origin -> origin.kind() == WheelMemberSource.Kind.MACHINE_CODE)
-        .forEach(origin -> ledger.notChecked(origin.path(), "it is machine code"));
+    quickCheckResult.memberSources().stream()
+        .filter(memberSource -> memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE)
+        .forEach(
+            memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }
 
   /// `setup.py` can compute requirements and commands from the version of the publisher's Python.
-  private static boolean dependsOnPython(CommitFileTree commit, FindingCollector ledger) {
-    return ledger.all().stream()
-            .map(VerificationFinding::member)
+  private static boolean mayDependOnPythonVersion(
+      CommitFileTree commit, FindingCollector findings) {
+    return findings.sortedFindings().stream()
+            .map(VerificationFinding::path)
             .allMatch(BuildGeneratedFileVerifier::isMetadata)
-        && commit.text("setup.py").contains("version_info");
+        && commit.readText("setup.py").contains("version_info");
   }
 
   /// Cython compresses strings with the methods that its Python has.
-  private static boolean isCythonOutput(CommitFileTree commit, FindingCollector ledger) {
-    return ledger.all().stream()
-        .allMatch(found ->
-            found.rule() == FindingType.NOT_CHECKED
-                && CythonGeneratedFileDetector.hasSource(found.member(), commit));
+  private static boolean hasOnlyCythonFindings(CommitFileTree commit, FindingCollector findings) {
+    return findings.sortedFindings().stream()
+        .allMatch(finding ->
+            finding.type() == FindingType.NOT_CHECKED
+                && CythonGeneratedFileDetector.hasCythonSource(finding.path(), commit));
   }
 }

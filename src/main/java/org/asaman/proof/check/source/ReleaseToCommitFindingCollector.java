@@ -21,82 +21,88 @@ import org.asaman.proof.tree.FileTree;
 
 /// What a commit leaves unexplained of a release.
 final class ReleaseToCommitFindingCollector {
-  private static final int MOST_NAMED = 3;
+  private static final int MAX_LISTED_PATHS = 3;
 
-  final FindingCollector ledger = new FindingCollector();
-  private final Set<String> strays = new TreeSet<>();
-  private final Set<GitRepositoryCheckResult.Obstacle> obstacles = new LinkedHashSet<>();
-  private final Set<String> explained = new HashSet<>();
-  private Optional<String> failure = Optional.empty();
+  final FindingCollector findings = new FindingCollector();
+  private final Set<String> strayPaths = new TreeSet<>();
+  private final Set<GitRepositoryCheckResult.RepositoryProblem> obstacles = new LinkedHashSet<>();
+  private final Set<String> explainedPaths = new HashSet<>();
+  private Optional<String> buildFailure = Optional.empty();
 
   /// Notes a difference that a rule or a build explains.
-  void explained(String path) {
-    ledger.explained(path);
-    explained.add(path);
+  void markExplained(String path) {
+    findings.removeFinding(path);
+    explainedPaths.add(path);
   }
 
   boolean isStray(String path) {
-    return strays.contains(path);
+    return strayPaths.contains(path);
   }
 
-  void stray(String path) {
-    strays.add(path);
+  void addStrayFile(String path) {
+    strayPaths.add(path);
   }
 
-  void unavailable(GitCommitTree.Submodule submodule) {
+  void reportUnavailableSubmodule(GitCommitTree.Submodule submodule) {
     obstacles.add(
-        new GitRepositoryCheckResult.Obstacle(
-            GitRepositoryCheckResult.Reason.SUBMODULE,
-            FindingCollector.shown(
+        new GitRepositoryCheckResult.RepositoryProblem(
+            GitRepositoryCheckResult.ProblemReason.SUBMODULE,
+            FindingCollector.sanitizeDetail(
                 submodule.path() + ": " + submodule.unavailableReason().orElse(""))));
   }
 
-  void generated() {
+  void reportGeneratedBuildConfig() {
     obstacles.add(
-        new GitRepositoryCheckResult.Obstacle(GitRepositoryCheckResult.Reason.GENERATED, ""));
+        new GitRepositoryCheckResult.RepositoryProblem(
+            GitRepositoryCheckResult.ProblemReason.GENERATED, ""));
   }
 
-  void buildFailed(String why) {
-    failure = failure.or(() -> Optional.of("could not build the commit: " + why));
+  void reportBuildFailure(String reason) {
+    buildFailure = buildFailure.or(() -> Optional.of("could not build the commit: " + reason));
   }
 
-  ReleaseToCommitComparer.Outcome outcome(FileTree release, FileTree commit) {
-    ledger.identify(finding -> FindingCollector.identify(finding, release, commit));
-    List<VerificationFinding> all = FindingExcerptLoader.attach(ledger.all(), release);
-    List<String> notes = new ArrayList<>(failure.filter(_ -> !all.isEmpty()).stream().toList());
-    if (!strays.isEmpty()) {
+  ReleaseToCommitComparer.ComparisonResult toResult(FileTree releaseFiles, FileTree commitFiles) {
+    findings.attachMissingFingerprints(
+        finding -> FindingCollector.attachFingerprint(finding, releaseFiles, commitFiles));
+    List<VerificationFinding> allFindings =
+        FindingExcerptLoader.attachExcerptsFromArchive(findings.sortedFindings(), releaseFiles);
+    List<String> notes =
+        new ArrayList<>(buildFailure.filter(_ -> !allFindings.isEmpty()).stream().toList());
+    if (!strayPaths.isEmpty()) {
       notes.add(
           "added or changed, but outside what the settings build or install: "
-              + strays.stream()
-                  .limit(MOST_NAMED)
-                  .map(FindingCollector::shown)
+              + strayPaths.stream()
+                  .limit(MAX_LISTED_PATHS)
+                  .map(FindingCollector::sanitizeDetail)
                   .collect(Collectors.joining(", "))
-              + ResultAndFindingFormatter.andMore(strays.size() - MOST_NAMED));
+              + ResultAndFindingFormatter.formatMoreFilesSuffix(
+                  strayPaths.size() - MAX_LISTED_PATHS));
     }
-    return new ReleaseToCommitComparer.Outcome(
+    return new ReleaseToCommitComparer.ComparisonResult(
         List.copyOf(obstacles),
-        all.stream().filter(found -> found.rule() != FindingType.NOT_CHECKED).toList(),
-        all.stream().filter(found -> found.rule() == FindingType.NOT_CHECKED).toList(),
+        allFindings.stream().filter(finding -> finding.type() != FindingType.NOT_CHECKED).toList(),
+        allFindings.stream().filter(finding -> finding.type() == FindingType.NOT_CHECKED).toList(),
         notes,
-        StraySdistFileInWheelDetector.of(strays, release, commit),
+        StraySdistFileInWheelDetector.of(strayPaths, releaseFiles, commitFiles),
         new AlreadyComparedReleaseFiles(
-            identities(all.stream()).collect(Collectors.toSet()),
-            identities(
+            extractFingerprints(allFindings.stream()).collect(Collectors.toSet()),
+            extractFingerprints(
                     Stream.concat(
-                        all.stream()
-                            .filter(
-                                found -> found.isNote() || found.rule() == FindingType.NOT_CHECKED),
-                        explained.stream()
+                        allFindings.stream()
+                            .filter(finding ->
+                                finding.isNote() || finding.type() == FindingType.NOT_CHECKED),
+                        explainedPaths.stream()
                             .map(path ->
-                                FindingCollector.identify(
+                                FindingCollector.attachFingerprint(
                                     VerificationFinding.of(FindingType.TEMPLATE, path),
-                                    release,
-                                    commit))))
-                .map(AlreadyComparedReleaseFiles::key)
+                                    releaseFiles,
+                                    commitFiles))))
+                .map(AlreadyComparedReleaseFiles::toFileNameKey)
                 .collect(Collectors.toSet())));
   }
 
-  private static Stream<FindingFingerprint> identities(Stream<VerificationFinding> files) {
-    return files.flatMap(file -> file.identity().stream());
+  private static Stream<FindingFingerprint> extractFingerprints(
+      Stream<VerificationFinding> fileFindings) {
+    return fileFindings.flatMap(finding -> finding.fingerprint().stream());
   }
 }

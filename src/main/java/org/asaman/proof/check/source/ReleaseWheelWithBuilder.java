@@ -15,64 +15,77 @@ import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.RebuiltWheelInfo;
 
 /// The wheel that a release gives, and how to build another source in the same way.
-record ReleaseWheelWithBuilder(WheelName name, Digest wheel, PreconfiguredPackageBuilder way) {
+record ReleaseWheelWithBuilder(
+    WheelName name, Digest wheelDigest, PreconfiguredPackageBuilder builder) {
   /// For a release without an sdist.
   static ReleaseWheelWithBuilder ofWheel(
-      String file, Digest wheel, SourcePackage commit, PreconfiguredPackageBuilder plain) {
+      String fileName,
+      Digest wheelDigest,
+      SourcePackage commit,
+      PreconfiguredPackageBuilder defaultBuilder) {
     return new ReleaseWheelWithBuilder(
-        WheelName.parse(file),
-        wheel,
-        plain.withVersions(
-            WheelByDigestComparer.hintedTools(
-                plain.builds().store().verifiedPath(wheel), commit.buildSystem())));
+        WheelName.parse(fileName),
+        wheelDigest,
+        defaultBuilder.withToolVersions(
+            WheelByDigestComparer.readBackendRequirements(
+                defaultBuilder.rebuilder().store().verifiedPath(wheelDigest),
+                commit.buildSystem())));
   }
 
   /// Builds the sdist of a release without a wheel.
-  static ReleaseWheelWithBuilder ofSdist(SourcePackage sdist, PreconfiguredPackageBuilder plain)
-      throws InterruptedException {
-    PublishedWheelRebuilder.RebuiltWheel made = plain.build(sdist, listing(sdist, plain.builds()));
+  static ReleaseWheelWithBuilder ofSdist(
+      SourcePackage sdist, PreconfiguredPackageBuilder defaultBuilder) throws InterruptedException {
+    PublishedWheelRebuilder.RebuiltWheel builtWheel =
+        defaultBuilder.build(sdist, readFileListing(sdist, defaultBuilder.rebuilder()));
     return new ReleaseWheelWithBuilder(
-        WheelName.parse(made.fileName()),
-        made.digest(),
-        plain.withVersions(
-            made.toolWheels().stream()
-                .map(RebuildRecipe.Tool::of)
-                .map(RebuildRecipe.Tool::requirement)
+        WheelName.parse(builtWheel.fileName()),
+        builtWheel.digest(),
+        defaultBuilder.withToolVersions(
+            builtWheel.toolWheels().stream()
+                .map(RebuildRecipe.BuildTool::of)
+                .map(RebuildRecipe.BuildTool::toRequirementString)
                 .toList()));
   }
 
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
   /// since.
   static ReleaseWheelWithBuilder ofRebuild(
-      LocalRebuildSummary attempt,
+      LocalRebuildSummary rebuildSummary,
       SourcePackage sdist,
-      PreconfiguredPackageBuilder plain,
-      List<PublishedWheelRebuilder> pythons)
+      PreconfiguredPackageBuilder defaultBuilder,
+      List<PublishedWheelRebuilder> rebuilders)
       throws InterruptedException {
-    RebuildRecipe recipe = attempt.recipe().orElseThrow();
-    RebuiltWheelInfo rebuilt = attempt.rebuilt().orElseThrow();
-    PublishedWheelRebuilder builds =
-        pythons.stream()
-            .filter(one -> one.interpreter().minorVersion().equals(recipe.pythonMinor()))
+    RebuildRecipe recipe = rebuildSummary.recipe().orElseThrow();
+    RebuiltWheelInfo rebuiltWheel = rebuildSummary.rebuiltWheel().orElseThrow();
+    PublishedWheelRebuilder rebuilder =
+        rebuilders.stream()
+            .filter(candidate ->
+                candidate.interpreter().minorVersion().equals(recipe.pythonMinorVersion()))
             .findFirst()
-            .orElse(pythons.getFirst());
-    Optional<Digest> wheel =
-        builds
+            .orElse(rebuilders.getFirst());
+    Optional<Digest> cachedWheelDigest =
+        rebuilder
             .store()
-            .findBySha256(rebuilt.sha256())
-            .filter(_ -> rebuilt.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
-    ToolSelection exact = recipe.exactTools(Path.of(sdist.sdist().fileName()));
+            .findBySha256(rebuiltWheel.sha256())
+            .filter(_ ->
+                rebuiltWheel.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
+    ToolSelection exactTools = recipe.toExactToolSelection(Path.of(sdist.sdist().fileName()));
     return new ReleaseWheelWithBuilder(
-        WheelName.parse(rebuilt.filename()),
-        wheel.isPresent()
-            ? wheel.get()
-            : recipe.build(builds, sdist, listing(sdist, builds), exact).digest(),
+        WheelName.parse(rebuiltWheel.filename()),
+        cachedWheelDigest.isPresent()
+            ? cachedWheelDigest.get()
+            : recipe
+                .build(rebuilder, sdist, readFileListing(sdist, rebuilder), exactTools)
+                .digest(),
         new PreconfiguredPackageBuilder(
-            recipe.versions(plain.tools().cutoff()), builds, attempt.recipe()));
+            recipe.toVersionPinnedToolSelection(defaultBuilder.tools().cutoff()),
+            rebuilder,
+            rebuildSummary.recipe()));
   }
 
-  private static SdistFileListing listing(SourcePackage source, PublishedWheelRebuilder builds) {
+  private static SdistFileListing readFileListing(
+      SourcePackage source, PublishedWheelRebuilder rebuilder) {
     return SdistFileListing.read(
-        source.sdist().fileName(), source.sdist().digest(), builds.store());
+        source.sdist().fileName(), source.sdist().digest(), rebuilder.store());
   }
 }

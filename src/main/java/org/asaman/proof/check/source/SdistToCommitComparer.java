@@ -28,193 +28,235 @@ import org.asaman.proof.tree.SdistFileTree;
 record SdistToCommitComparer(
     SdistFileTree sdist,
     CommitFileTree commit,
-    StaticallyAnalyzedProject trusted,
-    ReleaseToCommitFindingCollector left) {
+    StaticallyAnalyzedProject commitProject,
+    ReleaseToCommitFindingCollector collector) {
 
-  void run() {
-    StaticallyAnalyzedProject published = published();
-    PublishedAndExpectedFileTrees sides =
-        PublishedAndExpectedFileTrees.ofSource(published, trusted);
+  void compare() {
+    StaticallyAnalyzedProject sdistProject = analyzeSdist();
+    PublishedAndExpectedFileTrees fileTrees =
+        PublishedAndExpectedFileTrees.forSdistAndCommit(sdistProject, commitProject);
     commit.prefetch(
         sdist.paths().stream()
             .flatMap(path -> Stream.of(path, path.replaceFirst("\\.mo$", ".po")))
             .toList());
     for (String path : sdist.paths()) {
-      if (!commit.has(path) || !commit.fingerprint(path).equals(sdist.fingerprint(path))) {
-        commit.unavailable(path).ifPresentOrElse(left::unavailable, () -> explain(sides, path));
+      if (!commit.hasFile(path) || !commit.fingerprint(path).equals(sdist.fingerprint(path))) {
+        commit
+            .findUnavailableSubmodule(path)
+            .ifPresentOrElse(
+                collector::reportUnavailableSubmodule, () -> classifyDifference(fileTrees, path));
       }
     }
-    sdist.links().forEach(this::checkLink);
-    comparePlans(sides, published.plan());
-    compareSettings(published);
-    requirePins();
-    compareEntries(sides);
-    left.ledger.identify(finding -> sides.identify(finding, sdist, finding.member()));
+    sdist.linkTargets().forEach(this::checkLink);
+    comparePredictedWheelContents(fileTrees, sdistProject.predictedContents());
+    reportMissingBuildFiles(sdistProject);
+    reportMissingBuildLock();
+    checkModesAndEmptyDirectories(fileTrees);
+    collector.findings.attachMissingFingerprints(
+        finding -> fileTrees.attachFingerprint(finding, sdist, finding.path()));
   }
 
   /// Settings that cannot be read differ from the commit's, which is a finding itself.
-  private StaticallyAnalyzedProject published() {
+  private StaticallyAnalyzedProject analyzeSdist() {
     try {
-      return StaticallyAnalyzedProject.read(sdist, trusted.release());
+      return StaticallyAnalyzedProject.analyze(sdist, commitProject.release());
     } catch (AsamanException e) {
-      left.ledger.undeclared("pyproject.toml", ProblemFormatter.oneLine(e.problem()));
-      return trusted.withFiles(sdist);
+      collector.findings.addUndeclaredInCommit(
+          "pyproject.toml", ProblemFormatter.oneLine(e.problem()));
+      return commitProject.withFiles(sdist);
     }
   }
 
-  private void explain(PublishedAndExpectedFileTrees sides, String path) {
-    Optional<FindingType> rule =
-        HarmlessDifferenceRuleRegistry.explain(sides, path)
-            .map(HarmlessDifferenceRuleRegistry.Explanation::rule);
-    if (rule.equals(Optional.of(FindingType.STRAY_FILE))) {
-      left.stray(path);
-    } else if (rule.isPresent()) {
-      left.explained(path);
-    } else if (left.ledger.metadata(sides, path, path)) {
+  private void classifyDifference(PublishedAndExpectedFileTrees fileTrees, String path) {
+    Optional<FindingType> findingType =
+        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
+            .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType);
+    if (findingType.equals(Optional.of(FindingType.STRAY_FILE))) {
+      collector.addStrayFile(path);
+    } else if (findingType.isPresent()) {
+      collector.markExplained(path);
+    } else if (collector.findings.addMetadataMismatch(fileTrees, path, path)) {
       return;
-    } else if (commit.has(path)) {
-      left.ledger.changed(FindingType.CHANGED_SINCE_COMMIT, sides, path, path);
-      left.ledger.noteIfInert(sides, path, path);
-    } else if (CythonGeneratedFileDetector.hasSource(path, commit)
+    } else if (commit.hasFile(path)) {
+      collector.findings.addChangedFile(FindingType.CHANGED_SINCE_COMMIT, fileTrees, path, path);
+      collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
+    } else if (CythonGeneratedFileDetector.hasCythonSource(path, commit)
         && sdist
-            .content(path)
-            .map(content -> CythonGeneratedFileDetector.version(content).isPresent())
+            .readBytes(path)
+            .map(content -> CythonGeneratedFileDetector.parseCythonVersion(content).isPresent())
             .orElse(true)) {
-      left.ledger.notChecked(path, "it may be Cython's output, which only a build can confirm");
+      collector.findings.addUncheckedFile(
+          path, "it may be Cython's output, which only a build can confirm");
     } else {
-      left.ledger.add(FindingType.NOT_IN_COMMIT, path);
-      left.ledger.noteIfInert(sides, path, path);
+      collector.findings.add(FindingType.NOT_IN_COMMIT, path);
+      collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
     }
   }
 
   private void checkLink(String path, String target) {
     // Code that asks where it is gets the place of a link's target.
-    if (sdist.isLink(path)
-        && !left.isStray(path)
+    if (sdist.isSymlink(path)
+        && !collector.isStray(path)
         && !commit
-            .link(path)
-            .map(text -> ArchiveMemberPaths.join(ArchiveMemberPaths.folder(path), text))
+            .findSymlinkTarget(path)
+            .map(linkTarget ->
+                ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(path), linkTarget))
             .equals(Optional.of(target))) {
-      undeclared(path, "a link to " + target);
+      reportUndeclared(path, "a link to " + target);
     }
   }
 
-  private void compareEntries(PublishedAndExpectedFileTrees sides) {
+  private void checkModesAndEmptyDirectories(PublishedAndExpectedFileTrees fileTrees) {
     sdist.paths().stream()
         .filter(path ->
-            !left.ledger.has(path) && ArchiveMemberFindingFactory.becameExecutable(sides, path))
-        .forEach(path -> left.ledger.add(ArchiveMemberFindingFactory.executableBit(path, true)));
-    for (String folder : sdist.emptyFolders()) {
-      String path = ArchiveMemberPaths.normal(folder);
-      if (!commit.hasFolder(folder)
+            !collector.findings.hasFinding(path)
+                && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path))
+        .forEach(path ->
+            collector.findings.add(
+                ArchiveMemberFindingFactory.createExecutableBitFinding(path, true)));
+    for (String directory : sdist.emptyDirectories()) {
+      String path = ArchiveMemberPaths.normalize(directory);
+      if (!commit.hasDirectory(directory)
           && !commit.isSubmodule(path)
-          && trusted.code().mayUse(ArchiveMemberPaths.name(path))) {
-        left.ledger.add(ArchiveMemberFindingFactory.emptyFolder(folder, true, _ -> true));
+          && commitProject.buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))) {
+        collector.findings.add(
+            ArchiveMemberFindingFactory.createEmptyDirectoryFinding(directory, true, _ -> true));
       }
     }
   }
 
-  private void comparePlans(PublishedAndExpectedFileTrees sides, PredictedWheelContents published) {
-    PredictedWheelContents plan = trusted.plan();
-    published
+  private void comparePredictedWheelContents(
+      PublishedAndExpectedFileTrees fileTrees, PredictedWheelContents sdistContents) {
+    PredictedWheelContents commitContents = commitProject.predictedContents();
+    sdistContents
         .files()
-        .forEach((installed, entry) -> {
-          PredictedWheelContents.Entry own = plan.files().get(installed);
-          if (own == null ? commit.has(entry.source()) : !own.source().equals(entry.source())) {
-            undeclared(entry.source(), "the source distribution installs it as " + installed);
+        .forEach((installedPath, entry) -> {
+          PredictedWheelContents.PredictedFile commitEntry =
+              commitContents.files().get(installedPath);
+          if (commitEntry == null
+              ? commit.hasFile(entry.sourcePath())
+              : !commitEntry.sourcePath().equals(entry.sourcePath())) {
+            reportUndeclared(
+                entry.sourcePath(), "the source distribution installs it as " + installedPath);
           }
         });
-    plan.compiled()
-        .sourcesBeyond(published.compiled())
-        .filter(path -> commit.has(path) && !sdist.has(path))
-        .forEach(path -> left.ledger.missing(FindingType.ONLY_IN_COMMIT, path));
-    plan.files()
-        .forEach((installed, entry) -> {
-          String source = entry.source();
-          PredictedWheelContents.Entry other = published.files().get(installed);
-          if (!sdist.has(source)) {
-            if (isExpected(installed, entry)
-                && !plan.isUnpacked(source)
-                && HarmlessDifferenceRuleRegistry.explain(sides, source).isEmpty()) {
-              left.ledger.missing(FindingType.ONLY_IN_COMMIT, source);
+    commitContents
+        .compileTargets()
+        .findSourcesMissingFrom(sdistContents.compileTargets())
+        .filter(path -> commit.hasFile(path) && !sdist.hasFile(path))
+        .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
+    commitContents
+        .files()
+        .forEach((installedPath, entry) -> {
+          String sourcePath = entry.sourcePath();
+          PredictedWheelContents.PredictedFile sdistEntry =
+              sdistContents.files().get(installedPath);
+          if (!sdist.hasFile(sourcePath)) {
+            if (isExpectedInSdist(installedPath, entry)
+                && !commitContents.mayBeOmittedFromSdist(sourcePath)
+                && HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, sourcePath)
+                    .isEmpty()) {
+              collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, sourcePath);
             }
-          } else if (isSelected(entry)
-              && (other == null
-                  || (!isSelected(other) && !FileExecutionRisk.isTestOrSample(installed)))) {
-            undeclared(source, "the source distribution does not install it");
+          } else if (isSelectedForWheel(entry)
+              && (sdistEntry == null
+                  || (!isSelectedForWheel(sdistEntry)
+                      && !FileExecutionRisk.isTestOrSample(installedPath)))) {
+            reportUndeclared(sourcePath, "the source distribution does not install it");
           }
         });
   }
 
-  private static boolean isSelected(PredictedWheelContents.Entry entry) {
-    return entry.need() == PredictedWheelContents.Need.ALWAYS
-        || entry.need() == PredictedWheelContents.Need.LISTED;
+  private static boolean isSelectedForWheel(PredictedWheelContents.PredictedFile entry) {
+    return entry.presence() == PredictedWheelContents.ExpectedPresence.ALWAYS
+        || entry.presence() == PredictedWheelContents.ExpectedPresence.LISTED;
   }
 
   /// Where only code selects the data files, an sdist has all that are in a package.
-  private boolean isExpected(String installed, PredictedWheelContents.Entry entry) {
-    return isSelected(entry)
-        || (trusted.plan().owns(installed)
-            && !FileExecutionRisk.isTestOrSample(installed)
-            && ((installed.endsWith(".py") && !isData(entry))
-                || (trusted.uses("meson-python", "scikit-build-core", "unknown")
-                    && !installed.contains("/."))));
+  private boolean isExpectedInSdist(
+      String installedPath, PredictedWheelContents.PredictedFile entry) {
+    return isSelectedForWheel(entry)
+        || (commitProject.predictedContents().isInstalledPathInPackage(installedPath)
+            && !FileExecutionRisk.isTestOrSample(installedPath)
+            && ((installedPath.endsWith(".py") && !isSetuptoolsDataFile(entry))
+                || (commitProject.usesAnyBackend("meson-python", "scikit-build-core", "unknown")
+                    && !installedPath.contains("/."))));
   }
 
   /// setuptools packs a module in a folder that is no package only if the settings list it.
-  private boolean isData(PredictedWheelContents.Entry module) {
-    return trusted.uses("setuptools")
-        && module.need() == PredictedWheelContents.Need.OPTIONAL
-        && ArchiveMemberPaths.above(module.source()).stream()
-            .filter(folder -> trusted.plan().isInPackage(folder + "__init__.py"))
-            .anyMatch(folder -> !commit.has(folder + "__init__.py"));
+  private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile module) {
+    return commitProject.usesAnyBackend("setuptools")
+        && module.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
+        && ArchiveMemberPaths.ancestorDirectories(module.sourcePath()).stream()
+            .filter(directory ->
+                commitProject.predictedContents().isSourcePathInPackage(directory + "__init__.py"))
+            .anyMatch(directory -> !commit.hasFile(directory + "__init__.py"));
   }
 
   /// Without a file that it reads, a build of the sdist may do something else.
-  private void compareSettings(StaticallyAnalyzedProject published) {
-    DeclaredProjectMetadata own = trusted.metadata();
-    DeclaredProjectMetadata other = EggInfoMetadata.of(published).complete(published.metadata());
-    boolean same =
-        trusted.backend().equals(published.backend())
-            && trusted.tools().toList().equals(published.tools().toList())
-            && trusted.code().files().equals(published.code().files())
-            && trusted.plan().isOpen() == published.plan().isOpen()
-            && trusted.plan().compiled().includes(published.plan().compiled())
-            && new HashSet<>(other.entryPoints().certain()).containsAll(own.entryPoints().certain())
+  private void reportMissingBuildFiles(StaticallyAnalyzedProject sdistProject) {
+    DeclaredProjectMetadata commitMetadata = commitProject.metadata();
+    DeclaredProjectMetadata sdistMetadata =
+        EggInfoMetadata.read(sdistProject).fillDynamicFields(sdistProject.metadata());
+    boolean isBuildConfigEquivalent =
+        commitProject.backendName().equals(sdistProject.backendName())
+            && commitProject
+                .buildRequirementNames()
+                .toList()
+                .equals(sdistProject.buildRequirementNames().toList())
+            && commitProject
+                .buildScripts()
+                .entryScripts()
+                .equals(sdistProject.buildScripts().entryScripts())
+            && commitProject.predictedContents().isIncomplete()
+                == sdistProject.predictedContents().isIncomplete()
+            && commitProject
+                .predictedContents()
+                .compileTargets()
+                .containsAllTargetsOf(sdistProject.predictedContents().compileTargets())
+            && new HashSet<>(sdistMetadata.entryPoints().certainItems())
+                .containsAll(commitMetadata.entryPoints().certainItems())
             && new RequirementSetComparer(
-                    other.requirements().certain(), trusted.release().name(), own.pythons())
-                .lacks(own.requirements().certain())
+                    sdistMetadata.requirements().certainItems(),
+                    commitProject.release().name(),
+                    commitMetadata.requiresPython())
+                .findUncovered(commitMetadata.requirements().certainItems())
                 .isEmpty();
-    Stream.concat(trusted.read().stream(), trusted.code().files().stream())
-        .filter(path -> commit.has(path) && !sdist.has(path))
-        .filter(path -> !same || trusted.code().files().contains(path) || decides(path))
-        .forEach(path -> left.ledger.missing(FindingType.ONLY_IN_COMMIT, path));
+    Stream.concat(
+            commitProject.settingsPaths().stream(),
+            commitProject.buildScripts().entryScripts().stream())
+        .filter(path -> commit.hasFile(path) && !sdist.hasFile(path))
+        .filter(path ->
+            !isBuildConfigEquivalent
+                || commitProject.buildScripts().entryScripts().contains(path)
+                || controlsBuild(path))
+        .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
   }
 
   /// Without the commit's hermetic lock, a rebuild would not compare machine code byte for byte.
-  private void requirePins() {
+  private void reportMissingBuildLock() {
     String path = BuildLockFile.PROJECT_LOCK_NAME;
-    if (!sdist.has(path)
-        && commit.has(path)
+    if (!sdist.hasFile(path)
+        && commit.hasFile(path)
         && commit
-            .content(path)
+            .readBytes(path)
             .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
             .map(BuildLockHeader::isHermetic)
             .orElse(true)) {
-      left.ledger.missing(FindingType.ONLY_IN_COMMIT, path);
+      collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path);
     }
   }
 
-  private boolean decides(String settings) {
-    TomlTableReader pyproject = trusted.pyproject();
-    return settings.equals("pyproject.toml")
+  private boolean controlsBuild(String configPath) {
+    TomlTableReader pyproject = commitProject.pyproject();
+    return configPath.equals("pyproject.toml")
         ? pyproject.has("project") || pyproject.tableAt("build-system").has("build-backend")
-        : settings.equals("setup.cfg") || settings.equals("hatch.toml");
+        : configPath.equals("setup.cfg") || configPath.equals("hatch.toml");
   }
 
-  private void undeclared(String path, String fact) {
-    if (!left.ledger.has(path)) {
-      left.ledger.undeclared(path, fact);
+  private void reportUndeclared(String path, String description) {
+    if (!collector.findings.hasFinding(path)) {
+      collector.findings.addUndeclaredInCommit(path, description);
     }
   }
 }

@@ -15,40 +15,48 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// A stray file passes by the build settings. This checks that judgement against a wheel.
 ///
-/// @param byContent the strays with content that the commit has nowhere in the release
-public record StraySdistFileInWheelDetector(Map<String, VerificationFinding> byContent) {
+/// @param findingsByContentHash the strays with content that the commit has nowhere in the release
+public record StraySdistFileInWheelDetector(
+    Map<String, VerificationFinding> findingsByContentHash) {
   public static final StraySdistFileInWheelDetector NONE =
       new StraySdistFileInWheelDetector(Map.of());
 
-  static StraySdistFileInWheelDetector of(Set<String> strays, FileTree release, FileTree commit) {
-    Map<String, VerificationFinding> found = new HashMap<>();
-    FindingExcerptLoader.attach(
-            strays.stream()
+  static StraySdistFileInWheelDetector of(
+      Set<String> strayPaths, FileTree releaseFiles, FileTree commitFiles) {
+    Map<String, VerificationFinding> findingsByHash = new HashMap<>();
+    FindingExcerptLoader.attachExcerptsFromArchive(
+            strayPaths.stream()
                 .map(path ->
-                    FindingCollector.identify(
-                        VerificationFinding.of(FindingType.NOT_IN_COMMIT, path), release, commit))
+                    FindingCollector.attachFingerprint(
+                        VerificationFinding.of(FindingType.NOT_IN_COMMIT, path),
+                        releaseFiles,
+                        commitFiles))
                 .toList(),
-            release)
+            releaseFiles)
         .stream()
-        .filter(stray -> release.fingerprint(stray.member()).size() > 0)
-        .forEach(stray -> found.putIfAbsent(release.fingerprint(stray.member()).lines(), stray));
-    release.paths().stream()
+        .filter(finding -> releaseFiles.fingerprint(finding.path()).size() > 0)
+        .forEach(finding ->
+            findingsByHash.putIfAbsent(
+                releaseFiles.fingerprint(finding.path()).normalizedSha256(), finding));
+    releaseFiles.paths().stream()
         .filter(path ->
-            !strays.contains(path)
-                && commit.has(path)
-                && commit.fingerprint(path).sameLines(release.fingerprint(path)))
-        .forEach(path -> found.remove(release.fingerprint(path).lines()));
-    return new StraySdistFileInWheelDetector(found);
+            !strayPaths.contains(path)
+                && commitFiles.hasFile(path)
+                && commitFiles
+                    .fingerprint(path)
+                    .equalsIgnoringLineEndings(releaseFiles.fingerprint(path)))
+        .forEach(path -> findingsByHash.remove(releaseFiles.fingerprint(path).normalizedSha256()));
+    return new StraySdistFileInWheelDetector(findingsByHash);
   }
 
   /// Those whose content the wheel installs. A licence may be in `.dist-info`.
-  public List<VerificationFinding> in(WheelFileTree wheel) {
+  public List<VerificationFinding> findInstalledStrayFiles(WheelFileTree wheel) {
     return wheel.paths().stream()
         .flatMap(path ->
-            Stream.ofNullable(byContent.get(wheel.fingerprint(path).lines()))
-                .filter(stray ->
-                    !(VerificationFinding.isInfo(path)
-                        && ArchiveMemberPaths.isDocument(stray.member()))))
+            Stream.ofNullable(findingsByContentHash.get(wheel.fingerprint(path).normalizedSha256()))
+                .filter(finding ->
+                    !(VerificationFinding.isDistInfoPath(path)
+                        && ArchiveMemberPaths.isDocumentName(finding.path()))))
         .distinct()
         .toList();
   }

@@ -26,88 +26,105 @@ import org.asaman.proof.tree.WheelFileTree;
 
 /// Lists what a release can do that the one before could not. These are signs to look at, and no
 /// proof of anything.
-public record NewRiskyBehaviorDetector(PublishedDistributionFetcher hosted) {
-  private static final int MOST_EARLIER = 3;
+public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
+  private static final int MAX_PREVIOUS_WHEELS = 3;
 
   /// What a wheel has that the earlier release lacks.
   ///
-  /// @param before the release that the project had
-  /// @param earlier gives its wheels
-  public List<VerificationFinding> compare(
+  /// @param previousRelease the release that the project had
+  /// @param previousWheels gives its wheels
+  public List<VerificationFinding> findNewBehaviors(
       WheelToVerify.Published wheel,
-      Release before,
-      Supplier<List<WheelToVerify.Published>> earlier) {
-    List<VerificationFinding> news = new ArrayList<>();
-    BiConsumer<String, RiskyWheelBehaviors.Ability> add =
-        (member, ability) ->
-            news.add(
+      Release previousRelease,
+      Supplier<List<WheelToVerify.Published>> previousWheels) {
+    List<VerificationFinding> findings = new ArrayList<>();
+    BiConsumer<String, RiskyWheelBehaviors.Ability> addFinding =
+        (member, capability) ->
+            findings.add(
                 VerificationFinding.of(FindingType.NEW_IN_UPDATE, member)
-                    .naming(
-                        new FindingHeadlineDetail.Ability(FindingCollector.shown(ability.words())))
-                    .identified(
+                    .withHeadlineDetail(
+                        new FindingHeadlineDetail.NewCapability(
+                            FindingCollector.sanitizeDetail(capability.words())))
+                    .withFingerprint(
                         new FindingFingerprint(
                             member.isEmpty()
                                 ? "the release"
                                 : member.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
-                            Digest.ofUtf8(wheel.release() + "\n" + ability).hash(),
+                            Digest.ofUtf8(wheel.release() + "\n" + capability).hash(),
                             "")));
-    Consumer<String> addPlain = words -> add.accept("", new RiskyWheelBehaviors.Ability(words, ""));
+    Consumer<String> addReleaseFinding =
+        description -> addFinding.accept("", new RiskyWheelBehaviors.Ability(description, ""));
     try {
-      List<WheelToVerify.Published> nearest =
-          earlier.get().stream()
+      List<WheelToVerify.Published> closestWheels =
+          previousWheels.get().stream()
               .sorted(
-                  Comparator.comparing(
-                          (WheelToVerify.Published old) -> isPure(old) != isPure(wheel))
-                      .thenComparing(
-                          old -> Collections.disjoint(old.name().tags(), wheel.name().tags())))
-              .limit(MOST_EARLIER)
+                  Comparator.comparing((WheelToVerify.Published previousWheel) ->
+                          isPure(previousWheel) != isPure(wheel))
+                      .thenComparing(previousWheel ->
+                          Collections.disjoint(previousWheel.name().tags(), wheel.name().tags())))
+              .limit(MAX_PREVIOUS_WHEELS)
               .toList();
-      if (nearest.isEmpty()) {
-        addPlain.accept(
-            "could not be compared with " + before.version() + ", of which the index has no wheel");
-      } else if (nearest.stream().noneMatch(old -> old.sha256().equals(wheel.sha256()))) {
-        abilities(wheel)
-            .beyond(nearest.stream().map(this::abilities).toList())
-            .forEach(one -> add.accept(one.getKey(), one.getValue()));
-        if (nearest.getFirst().source().isPresent() && wheel.source().isEmpty()) {
-          addPlain.accept("has no source distribution, but " + before.version() + " had one");
+      if (closestWheels.isEmpty()) {
+        addReleaseFinding.accept(
+            "could not be compared with "
+                + previousRelease.version()
+                + ", of which the index has no wheel");
+      } else if (closestWheels.stream()
+          .noneMatch(previousWheel -> previousWheel.sha256().equals(wheel.sha256()))) {
+        scanBehaviors(wheel)
+            .findAddedSince(closestWheels.stream().map(this::scanBehaviors).toList())
+            .forEach(entry -> addFinding.accept(entry.getKey(), entry.getValue()));
+        if (closestWheels.getFirst().source().isPresent() && wheel.source().isEmpty()) {
+          addReleaseFinding.accept(
+              "has no source distribution, but " + previousRelease.version() + " had one");
         }
-        attestation(hosted.file(wheel), hosted.file(nearest.getFirst())).ifPresent(addPlain);
+        describeAttestationChange(
+                fetcher.findWheelFile(wheel), fetcher.findWheelFile(closestWheels.getFirst()))
+            .ifPresent(addReleaseFinding);
       }
     } catch (AsamanException e) {
-      addPlain.accept(
+      addReleaseFinding.accept(
           "could not be compared with "
-              + before.version()
+              + previousRelease.version()
               + ": "
               + ProblemFormatter.oneLine(e.problem()));
     }
-    Set<List<?>> seen = new HashSet<>();
-    return news.stream().filter(one -> seen.add(List.of(one.member(), one.fact()))).toList();
+    Set<List<?>> seenKeys = new HashSet<>();
+    return findings.stream()
+        .filter(finding -> seenKeys.add(List.of(finding.path(), finding.headlineDetail())))
+        .toList();
   }
 
   private static boolean isPure(WheelToVerify.Published wheel) {
     return wheel.name().isForAnyPlatform();
   }
 
-  private RiskyWheelBehaviors abilities(WheelToVerify.Published wheel) {
+  private RiskyWheelBehaviors scanBehaviors(WheelToVerify.Published wheel) {
     try (WheelFileTree files =
-        new WheelFileTree(wheel.filename(), hosted.store().verifiedPath(hosted.fetch(wheel)))) {
+        new WheelFileTree(
+            wheel.filename(), fetcher.store().verifiedPath(fetcher.download(wheel)))) {
       return RiskyWheelBehaviors.of(wheel.name(), files);
     }
   }
 
-  private Optional<String> attestation(DistributionFile now, DistributionFile before) {
-    return hosted
+  private Optional<String> describeAttestationChange(
+      DistributionFile currentFile, DistributionFile previousFile) {
+    return fetcher
         .index()
-        .fetchPublisher(before)
-        .flatMap(old -> {
-          Optional<String> publisher = hosted.index().fetchPublisher(now);
+        .fetchPublisher(previousFile)
+        .flatMap(previousPublisher -> {
+          Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
           return publisher.isEmpty()
               ? Optional.of(
-                  "has no attestation that could be read; the release before had one of " + old)
+                  "has no attestation that could be read; the release before had one of "
+                      + previousPublisher)
               : publisher
-                  .filter(name -> !name.equals(old))
-                  .map(name -> "has an attestation of another publisher: " + name + ", not " + old);
+                  .filter(name -> !name.equals(previousPublisher))
+                  .map(name ->
+                      "has an attestation of another publisher: "
+                          + name
+                          + ", not "
+                          + previousPublisher);
         });
   }
 }

@@ -21,10 +21,11 @@ import org.asaman.proof.tree.WheelFileTree;
 /// What a wheel can do, as far as that shows without running it. A careful attacker adds nothing to
 /// this.
 ///
-/// @param all the file that has each ability
-record RiskyWheelBehaviors(Map<Ability, String> all) {
-  private static final int MOST_CODE = 256 << 20;
-  private static final Pattern BUNDLED = Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
+/// @param pathByCapability the file that has each ability
+record RiskyWheelBehaviors(Map<Ability, String> pathByCapability) {
+  private static final int MAX_BINARY_BYTES = 256 << 20;
+  private static final Pattern BUNDLED_LIBRARY_PATH =
+      Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
   /// One thing that a later release may have more.
   ///
@@ -32,77 +33,86 @@ record RiskyWheelBehaviors(Map<Ability, String> all) {
   record Ability(String words, String key) {}
 
   static RiskyWheelBehaviors of(WheelName name, WheelFileTree wheel) {
-    Map<Ability, String> all = new LinkedHashMap<>();
-    BiConsumer<String, String> add =
-        (words, member) -> all.putIfAbsent(new Ability(words, ""), member);
-    String info = wheel.infoFolder(name.release());
+    Map<Ability, String> pathByCapability = new LinkedHashMap<>();
+    BiConsumer<String, String> addCapability =
+        (description, member) -> pathByCapability.putIfAbsent(new Ability(description, ""), member);
+    String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
     for (String path : wheel.paths()) {
-      if (FileExecutionRisk.runsAtStart(path)) {
-        all.put(
+      if (FileExecutionRisk.runsAtPythonStartup(path)) {
+        pathByCapability.put(
             new Ability(
                 "is new or changed, and runs whenever Python starts",
-                wheel.fingerprint(path).lines()),
+                wheel.fingerprint(path).normalizedSha256()),
             path);
       }
     }
-    CoreMetadata.parse(wheel.content(info + "METADATA").orElse(new byte[0]))
+    CoreMetadata.parse(wheel.readBytes(distInfoDirectory + "METADATA").orElse(new byte[0]))
         .interpretations()
         .stream()
-        .flatMap(reading -> reading.requirements().stream())
+        .flatMap(interpretation -> interpretation.requirements().stream())
         .map(DeclaredRequirement::parse)
         .filter(DeclaredRequirement::mayApplyWithoutExtras)
-        .map(DeclaredRequirement::target)
+        .map(DeclaredRequirement::requiredPackage)
         .forEach(target ->
-            add.accept(
+            addCapability.accept(
                 "has a new dependency: "
                     + target.name()
                     + (target.url().isEmpty() ? "" : " from " + target.url()),
-                info + "METADATA"));
-    EntryPoints.parseLeniently(wheel.text(info + "entry_points.txt"))
+                distInfoDirectory + "METADATA"));
+    EntryPoints.parseLeniently(wheel.readText(distInfoDirectory + "entry_points.txt"))
         .forEach(line ->
-            add.accept(
+            addCapability.accept(
                 "has a new entry point: "
                     + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
-                info + "entry_points.txt"));
+                distInfoDirectory + "entry_points.txt"));
     for (String path : wheel.paths()) {
       if (DeclaredMachineCodeRule.isMachineCode(wheel, path)) {
-        add.accept("is the package's first machine code", path);
-        if (BUNDLED.matcher(path).matches()) {
-          all.put(
+        addCapability.accept("is the package's first machine code", path);
+        if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
+          pathByCapability.put(
               new Ability(
                   "is a bundled library that is new or changed", wheel.fingerprint(path).sha256()),
               path);
-        } else if (FileContentClassifier.isElf(wheel.head(path, 4))) {
-          ElfSymbolAndStringComparer.Signs signs =
-              ElfSymbolAndStringComparer.signs(wheel.content(path, MOST_CODE).orElse(new byte[0]));
-          signs.imports().forEach(symbol -> add.accept("newly imports " + symbol, path));
-          signs.hosts().forEach(host -> add.accept("names a new host: " + host, path));
-          signs.libraries().forEach(library -> add.accept("needs a new library: " + library, path));
-          String module = ArchiveMemberPaths.module(path).orElse(path);
+        } else if (FileContentClassifier.isElf(wheel.readFirstBytes(path, 4))) {
+          ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
+              ElfSymbolAndStringComparer.scanRiskIndicators(
+                  wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
+          riskIndicators
+              .riskyImports()
+              .forEach(symbol -> addCapability.accept("newly imports " + symbol, path));
+          riskIndicators
+              .hosts()
+              .forEach(host -> addCapability.accept("names a new host: " + host, path));
+          riskIndicators
+              .libraries()
+              .forEach(library -> addCapability.accept("needs a new library: " + library, path));
+          String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
           // Compilers add one themselves.
-          IntStream.rangeClosed(2, Math.min(signs.constructors(), 1000))
+          IntStream.rangeClosed(2, Math.min(riskIndicators.constructorCount(), 1000))
               .forEach(count ->
-                  all.put(
+                  pathByCapability.put(
                       new Ability(
                           "has a new constructor, which runs when it is loaded",
                           module + " " + count),
                       path));
-          if (!signs.readable()) {
-            add.accept("is machine code that could not be read", path);
+          if (!riskIndicators.readable()) {
+            addCapability.accept("is machine code that could not be read", path);
           }
         }
       }
     }
-    return new RiskyWheelBehaviors(all);
+    return new RiskyWheelBehaviors(pathByCapability);
   }
 
   /// Each file with what is new about it.
-  List<Map.Entry<String, Ability>> beyond(List<RiskyWheelBehaviors> earlier) {
+  List<Map.Entry<String, Ability>> findAddedSince(List<RiskyWheelBehaviors> previousWheels) {
     Predicate<Ability> isNew =
-        ability -> earlier.stream().noneMatch(old -> old.all.containsKey(ability));
-    return all.entrySet().stream()
-        .filter(one -> isNew.test(one.getKey()))
-        .map(one -> Map.entry(one.getValue(), one.getKey()))
+        capability ->
+            previousWheels.stream()
+                .noneMatch(previousWheel -> previousWheel.pathByCapability.containsKey(capability));
+    return pathByCapability.entrySet().stream()
+        .filter(entry -> isNew.test(entry.getKey()))
+        .map(entry -> Map.entry(entry.getValue(), entry.getKey()))
         .toList();
   }
 }

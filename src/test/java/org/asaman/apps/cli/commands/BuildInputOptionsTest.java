@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BuildInputOptionsTest {
-  @TempDir Path folder;
+  @TempDir Path tempDir;
 
   @Test
-  void anSdistThatAStrangerPutIntoASharedFolderIsRefused() throws IOException {
+  void rejectsSdistOwnedByOtherUserInWorldWritableDirectory() throws IOException {
     BuildInputOptions options = new BuildInputOptions();
-    options.directories = List.of(folder);
-    Path theirs = Files.createFile(folder.resolve("demo-1.0.tar.gz"));
-    OtherUser.owns(theirs);
-    assertThat(options.sdists()).containsExactly(theirs);
-    Files.setAttribute(folder, "unix:mode", 01777);
-    assertThatThrownBy(options::sdists)
+    options.sdistDirectories = List.of(tempDir);
+    Path otherUsersSdist = Files.createFile(tempDir.resolve("demo-1.0.tar.gz"));
+    OtherUser.owns(otherUsersSdist);
+    assertThat(options.listSdists()).containsExactly(otherUsersSdist);
+    Files.setAttribute(tempDir, "unix:mode", 01777);
+    assertThatThrownBy(options::listSdists)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(theirs + ": belongs to ");
+        .hasMessageContaining(otherUsersSdist + ": belongs to ");
   }
 }

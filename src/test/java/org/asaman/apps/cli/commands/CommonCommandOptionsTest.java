@@ -17,10 +17,12 @@ class CommonCommandOptionsTest {
     "MACOS, HOME, /Users/me, /Users/me/Library/Caches/asaman",
     "LINUX, XDG_CACHE_HOME, /cache, /cache/asaman",
   })
-  void theStoreIsWhereTheSystemsProgramsHaveTheirCaches(
-      OperatingSystem system, String variable, String value, Path folder) {
-    assertThat(CommonCommandOptions.usualStore(Map.of(variable, value), system)).isEqualTo(folder);
-    assertThatThrownBy(() -> CommonCommandOptions.usualStore(Map.of(variable, "relative"), system))
+  void defaultsToPlatformCacheDirectory(
+      OperatingSystem system, String variable, String value, Path expectedCacheDir) {
+    assertThat(CommonCommandOptions.defaultCacheDirectory(Map.of(variable, value), system))
+        .isEqualTo(expectedCacheDir);
+    assertThatThrownBy(
+            () -> CommonCommandOptions.defaultCacheDirectory(Map.of(variable, "relative"), system))
         .hasMessageContaining("--cache-dir");
   }
 }

@@ -27,19 +27,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GenerateCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
-  private record Answer(int exitCode, String output) {}
+  private record ProcessResult(int exitCode, String output) {}
 
   @Test
-  void pipTakesTheGeneratedFile() throws Exception {
-    TestWheels wheels = new TestWheels(folder.resolve("my wheels"));
+  void generatesRequirementsFileThatPipAccepts() throws Exception {
+    TestWheels wheels = new TestWheels(tempDir.resolve("my wheels"));
     wheels.add("Foo.Bar-1.0-py3-none-any.whl", "Foo.Bar", "1.0");
     wheels.add("foo_bar-1.0.0-2-py2.py3-none-any.whl", "foo-bar", "1.0.0");
     wheels.add("foo_bar", "1.0.post1");
     wheels.add("qux", "2.0rc1");
     wheels.add("never", "1");
-    requirements(
+    writeRequirements(
         """
         \ufeff# -*- header -*-
         --no-binary :all:
@@ -51,9 +51,9 @@ class GenerateCommandTest {
         absent==1 ; python_version < "3"
         """
             .formatted("a".repeat(64)));
-    assertThat(generate("-w", folder.resolve("my wheels").toString())).isEqualTo(ExitCode.OK);
-    Answer pip =
-        python(
+    assertThat(generate("-w", tempDir.resolve("my wheels").toString())).isEqualTo(ExitCode.OK);
+    ProcessResult pipResult =
+        runPython(
             "-m",
             "pip",
             "download",
@@ -65,27 +65,27 @@ class GenerateCommandTest {
             "--only-binary",
             ":all:",
             "--find-links",
-            folder.resolve("my wheels").toString(),
+            tempDir.resolve("my wheels").toString(),
             "-d",
-            folder.resolve("downloaded").toString(),
+            tempDir.resolve("downloaded").toString(),
             "-r",
-            folder.resolve("verified-r.txt").toString());
-    assertThat(pip.exitCode()).as(pip.output()).isZero();
-    try (Stream<Path> downloaded = Files.list(folder.resolve("downloaded"))) {
-      assertThat(downloaded.map(f -> f.getFileName().toString()))
+            tempDir.resolve("verified-r.txt").toString());
+    assertThat(pipResult.exitCode()).as(pipResult.output()).isZero();
+    try (Stream<Path> downloadedFiles = Files.list(tempDir.resolve("downloaded"))) {
+      assertThat(downloadedFiles.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(
               "foo_bar-1.0.0-2-py2.py3-none-any.whl", "qux-2.0rc1-py3-none-any.whl");
     }
   }
 
   @Test
-  void pipRefusesAWheelThatWasChangedAfterwards() throws Exception {
-    Path wheel = new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\n");
+  void generatesHashesThatMakePipRejectModifiedWheel() throws Exception {
+    Path wheel = new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Files.write(wheel, new byte[] {0}, StandardOpenOption.APPEND);
-    Answer pip =
-        python(
+    ProcessResult pipResult =
+        runPython(
             "-m",
             "pip",
             "download",
@@ -94,56 +94,56 @@ class GenerateCommandTest {
             "--no-index",
             "--no-deps",
             "--find-links",
-            folder.resolve("wheels").toString(),
+            tempDir.resolve("wheels").toString(),
             "-d",
-            folder.resolve("downloaded").toString(),
+            tempDir.resolve("downloaded").toString(),
             "-r",
-            folder.resolve("verified-r.txt").toString());
-    assertThat(pip.exitCode()).as(pip.output()).isOne();
+            tempDir.resolve("verified-r.txt").toString());
+    assertThat(pipResult.exitCode()).as(pipResult.output()).isOne();
   }
 
   @Test
   void writesNothingIfAWheelIsMissing() throws IOException {
-    new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\nbar==1.0\n");
-    Files.writeString(folder.resolve("verified-r.txt"), "before");
+    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\nbar==1.0\n");
+    Files.writeString(tempDir.resolve("verified-r.txt"), "before");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(this::generate)
         .withMessageContaining("r.txt:2: wheel of bar==1.0: not found in ");
-    assertThat(folder.resolve("verified-r.txt")).hasContent("before");
+    assertThat(tempDir.resolve("verified-r.txt")).hasContent("before");
     assertNoTemporaryFile();
   }
 
   @Test
-  void replacesTheOutputWholeWithTheModeThatTheUmaskGives() throws IOException {
-    new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\n");
-    Path output = folder.resolve("out.txt");
+  void overwritesOutputFileWithDefaultPermissions() throws IOException {
+    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
+    Path output = tempDir.resolve("out.txt");
     Files.writeString(output, "a longer text that stood there before".repeat(100));
     assertThat(generate("-o", output.toString())).isEqualTo(ExitCode.OK);
     assertThat(Files.readString(output)).startsWith("# Written by asaman-generate").endsWith("\n");
     assertThat(Files.getPosixFilePermissions(output))
-        .isEqualTo(Files.getPosixFilePermissions(folder.resolve("r.txt")));
+        .isEqualTo(Files.getPosixFilePermissions(tempDir.resolve("r.txt")));
     assertNoTemporaryFile();
   }
 
   @Test
-  void refusesToOverwriteWhatItReads() throws IOException {
-    requirements("-r n.txt\n");
-    Files.writeString(folder.resolve("n.txt"), "");
+  void refusesToOverwriteInputFile() throws IOException {
+    writeRequirements("-r n.txt\n");
+    Files.writeString(tempDir.resolve("n.txt"), "");
     for (String file : List.of("r.txt", "n.txt")) {
       assertThatExceptionOfType(AsamanException.class)
-          .isThrownBy(() -> generate("-o", folder.resolve(file).toString()))
+          .isThrownBy(() -> generate("-o", tempDir.resolve(file).toString()))
           .withMessageContaining("is one of the files to be read");
     }
   }
 
   @Test
-  void refusesAMarkerThatCannotBeWritten() throws IOException {
-    new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
+  void rejectsMarkerThatPipWouldParseAsComment() throws IOException {
+    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
     Path _ =
         Files.writeString(
-            folder.resolve("pylock.toml"),
+            tempDir.resolve("pylock.toml"),
             """
             lock-version = "1.0"
             created-by = "a test"
@@ -155,55 +155,57 @@ class GenerateCommandTest {
             """
                 .formatted("0".repeat(64)));
     assertThatExceptionOfType(AsamanException.class)
-        .isThrownBy(() -> generateFrom("pylock.toml", "-o", folder + "/verified-r.txt"))
+        .isThrownBy(() -> generateFrom("pylock.toml", "-o", tempDir + "/verified-r.txt"))
         .withMessageContaining("verified-r.txt: cannot be written so that pip can read it");
-    assertThat(folder.resolve("verified-r.txt")).doesNotExist();
+    assertThat(tempDir.resolve("verified-r.txt")).doesNotExist();
     assertNoTemporaryFile();
   }
 
   @Test
-  void namesTheFolderThatIsNotThere() throws IOException {
-    new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\n");
+  void failsWhenOutputDirectoryIsMissing() throws IOException {
+    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
     assertThatExceptionOfType(AsamanException.class)
-        .isThrownBy(() -> generate("-o", folder.resolve("no/out.txt").toString()))
+        .isThrownBy(() -> generate("-o", tempDir.resolve("no/out.txt").toString()))
         .withMessageContaining("no/out.txt: cannot be written");
   }
 
   @Test
-  void uvTakesTheGeneratedPylockAndNothingElse() throws Exception {
-    TestWheels wheels = new TestWheels(folder.resolve("my wheels"));
-    Path foo = wheels.add("foo", "1.0");
+  void generatesPylockThatUvInstallsWithHashChecking() throws Exception {
+    TestWheels wheels = new TestWheels(tempDir.resolve("my wheels"));
+    Path fooWheel = wheels.add("foo", "1.0");
     wheels.add("never", "1");
-    requirements(
+    writeRequirements(
         "foo[x]==1.0 ; python_version > '3'\nnever==1 ; python_version < '3'\n--no-binary :all:\n");
 
-    assertThat(generate("-w", folder.resolve("my wheels").toString(), "--format", "PYLOCK"))
+    assertThat(generate("-w", tempDir.resolve("my wheels").toString(), "--format", "PYLOCK"))
         .isEqualTo(ExitCode.OK);
 
-    Path lock = folder.resolve("pylock.verified.toml");
+    Path lock = tempDir.resolve("pylock.verified.toml");
     assertThat(lock)
         .content()
         .contains("lock-version = \"1.0\"", "created-by = \"asaman\"", "marker = \"python_version")
-        .contains("path = \"my wheels/foo-1.0-py3-none-any.whl\"", "size = " + Files.size(foo));
-    assertThat(sync(lock, "one").exitCode()).isZero();
-    assertThat(folder.resolve("one")).isDirectoryRecursivelyContaining("glob:**/foo.py");
-    assertThat(folder.resolve("one")).isDirectoryNotContaining("glob:**/never.py");
+        .contains(
+            "path = \"my wheels/foo-1.0-py3-none-any.whl\"", "size = " + Files.size(fooWheel));
+    assertThat(runUvPipSync(lock, "one").exitCode()).isZero();
+    assertThat(tempDir.resolve("one")).isDirectoryRecursivelyContaining("glob:**/foo.py");
+    assertThat(tempDir.resolve("one")).isDirectoryNotContaining("glob:**/never.py");
     Files.writeString(
         lock, Files.readString(lock).replaceFirst("sha256 = \"....", "sha256 = \"0000"));
-    assertThat(sync(lock, "two").output()).contains("Hash mismatch");
+    assertThat(runUvPipSync(lock, "two").output()).contains("Hash mismatch");
   }
 
   @Test
-  void aPylockHasAName() throws IOException {
-    TestWheels wheels = new TestWheels(folder.resolve("wheels"));
+  void requiresStandardFileNameForPylockOutput() throws IOException {
+    TestWheels wheels = new TestWheels(tempDir.resolve("wheels"));
     wheels.add("foo", "1.0");
-    requirements("foo==1.0\n");
+    writeRequirements("foo==1.0\n");
 
     assertThatExceptionOfType(AsamanException.class)
-        .isThrownBy(() -> generate("--format", "PYLOCK", "-o", folder.resolve("x.toml").toString()))
+        .isThrownBy(
+            () -> generate("--format", "PYLOCK", "-o", tempDir.resolve("x.toml").toString()))
         .withMessageContaining("'x.toml' is not the name of a pylock.toml");
-    assertThat(generate("--format", "PYLOCK", "-o", folder.resolve("pylock.x.toml").toString()))
+    assertThat(generate("--format", "PYLOCK", "-o", tempDir.resolve("pylock.x.toml").toString()))
         .isEqualTo(ExitCode.OK);
     assertThat(OutputFormat.PYLOCK.nameFor("pylock.dev.toml"))
         .isEqualTo("pylock.verified-dev.toml");
@@ -212,38 +214,40 @@ class GenerateCommandTest {
   }
 
   @Test
-  void checkWritesNothingAndLooksAtEveryFile() throws IOException {
-    TestWheels wheels = new TestWheels(folder.resolve("wheels"));
+  void reportsAllOutdatedFilesWithoutWritingInCheckMode() throws IOException {
+    TestWheels wheels = new TestWheels(tempDir.resolve("wheels"));
     wheels.add("foo", "1.0");
     wheels.add("bar", "1.0");
-    Path second = folder.resolve("second file.txt");
-    requirements("foo==1.0\n");
-    Files.writeString(second, "bar==1.0\n");
+    Path secondRequirements = tempDir.resolve("second file.txt");
+    writeRequirements("foo==1.0\n");
+    Files.writeString(secondRequirements, "bar==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
-    Path verified = folder.resolve("verified-r.txt");
-    String before = Files.readString(verified);
+    Path generatedFile = tempDir.resolve("verified-r.txt");
+    String originalContent = Files.readString(generatedFile);
 
     assertThat(generate("--check")).isEqualTo(ExitCode.OK);
     // Where a hook names the generated file, its input is meant.
-    assertThat(generate("--check", verified.toString())).isEqualTo(ExitCode.OK);
+    assertThat(generate("--check", generatedFile.toString())).isEqualTo(ExitCode.OK);
     assertThatExceptionOfType(AsamanException.class)
-        .isThrownBy(() -> generate("--check", "-s", "qux", second.toString()))
+        .isThrownBy(() -> generate("--check", "-s", "qux", secondRequirements.toString()))
         .withMessage(
             "%s: not found; run asaman-generate -w %s -s qux '%s'",
-            folder.resolve("verified-second file.txt"), folder.resolve("wheels"), second);
+            tempDir.resolve("verified-second file.txt"),
+            tempDir.resolve("wheels"),
+            secondRequirements);
 
-    requirements("foo==1.0\nbar==1.0\n");
+    writeRequirements("foo==1.0\nbar==1.0\n");
     assertThatExceptionOfType(AsamanException.class)
-        .isThrownBy(() -> generate("--check", second.toString()))
+        .isThrownBy(() -> generate("--check", secondRequirements.toString()))
         .satisfies(e -> assertThat(ProblemFormatter.lines(e.problem())).hasSize(3))
-        .satisfies(e -> assertThat(ExitCode.of(e.problem())).isEqualTo(ExitCode.FAILED));
-    assertThat(verified).hasContent(before);
-    assertThat(folder.resolve("verified-second file.txt")).doesNotExist();
+        .satisfies(e -> assertThat(ExitCode.forProblem(e.problem())).isEqualTo(ExitCode.FAILED));
+    assertThat(generatedFile).hasContent(originalContent);
+    assertThat(tempDir.resolve("verified-second file.txt")).doesNotExist();
   }
 
   @Test
-  void onlyCheckTakesSeveralFilesAndThenNoOutput() throws IOException {
-    requirements("");
+  void acceptsMultipleInputFilesOnlyInCheckMode() throws IOException {
+    writeRequirements("");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("other.txt"))
         .withMessageContaining("asaman-generate takes one requirements file, except with --check");
@@ -253,33 +257,33 @@ class GenerateCommandTest {
   }
 
   @Test
-  void checkWithAFolderThatIsNamedNeedsItsWheels() throws IOException {
-    Path wheel = new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\n");
+  void failsCheckWhenGivenWheelDirectoryIsMissing() throws IOException {
+    Path wheel = new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Files.delete(wheel);
-    Files.delete(folder.resolve("wheels"));
+    Files.delete(tempDir.resolve("wheels"));
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check"))
         .withMessageContaining("wheels: not found");
   }
 
   @Test
-  void checkBelievesNoFileThatAStrangerPutBesideTheRequirements() throws IOException {
-    new TestWheels(folder.resolve("wheels")).add("foo", "1.0");
-    requirements("foo==1.0\n");
+  void rejectsGeneratedFileOwnedByOtherUserInSharedDirectory() throws IOException {
+    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
-    Path verified = folder.resolve("verified-r.txt");
-    OtherUser.owns(verified);
+    Path generatedFile = tempDir.resolve("verified-r.txt");
+    OtherUser.owns(generatedFile);
     assertThat(generate("--check")).isEqualTo(ExitCode.OK);
-    Files.setAttribute(folder, "unix:mode", 01777);
+    Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check"))
-        .withMessageContaining(verified + ": belongs to ");
+        .withMessageContaining(generatedFile + ": belongs to ");
   }
 
   /// What the real uv makes of a pylock.toml, without an index.
-  private Answer sync(Path lock, String target) throws Exception {
+  private ProcessResult runUvPipSync(Path lock, String target) throws Exception {
     Process process =
         new ProcessBuilder(
                 Needed.uv().toString(),
@@ -292,16 +296,16 @@ class GenerateCommandTest {
                 "--python",
                 "python3",
                 "--target",
-                folder.resolve(target).toString(),
+                tempDir.resolve(target).toString(),
                 lock.toString())
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return new Answer(process.waitFor(), output);
+    return new ProcessResult(process.waitFor(), output);
   }
 
-  private void requirements(String content) throws IOException {
-    Files.writeString(folder.resolve("r.txt"), content);
+  private void writeRequirements(String content) throws IOException {
+    Files.writeString(tempDir.resolve("r.txt"), content);
   }
 
   /// Runs the command; what the program would word leaves as it was thrown.
@@ -310,42 +314,44 @@ class GenerateCommandTest {
   }
 
   private int generateFrom(String requirements, String... options) {
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    PrintStream stream = new PrintStream(printed, true, UTF_8);
-    List<String> arguments = new ArrayList<>(List.of("-w", folder.resolve("wheels").toString()));
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream stream = new PrintStream(output, true, UTF_8);
+    List<String> arguments = new ArrayList<>(List.of("-w", tempDir.resolve("wheels").toString()));
     if (Arrays.asList(options).contains("-w")) {
       arguments.clear();
     }
     arguments.addAll(List.of(options));
-    arguments.add(folder.resolve(requirements).toString());
-    AtomicReference<Exception> thrown = new AtomicReference<>();
+    arguments.add(tempDir.resolve(requirements).toString());
+    AtomicReference<Exception> thrownException = new AtomicReference<>();
     int exitCode =
         new GenerateCommand()
-            .in(new Console(System.getenv(), stream, stream))
+            .createCommandLine(new Console(System.getenv(), stream, stream))
             .setExecutionExceptionHandler((e, _, _) -> {
-              thrown.set(e);
+              thrownException.set(e);
               return -1;
             })
             .execute(arguments.toArray(String[]::new));
-    if (thrown.get() instanceof AsamanException e) {
+    if (thrownException.get() instanceof AsamanException e) {
       throw e;
     }
-    assertThat(thrown.get()).isNull();
+    assertThat(thrownException.get()).isNull();
     return exitCode;
   }
 
   private void assertNoTemporaryFile() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      assertThat(files.map(f -> f.getFileName().toString())).noneMatch(f -> f.endsWith(".tmp"));
+    try (Stream<Path> files = Files.list(tempDir)) {
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .noneMatch(file -> file.endsWith(".tmp"));
     }
   }
 
-  private static Answer python(String... arguments) throws IOException, InterruptedException {
+  private static ProcessResult runPython(String... arguments)
+      throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(Stream.concat(Stream.of("python3"), Stream.of(arguments)).toList())
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return new Answer(process.waitFor(), output);
+    return new ProcessResult(process.waitFor(), output);
   }
 }

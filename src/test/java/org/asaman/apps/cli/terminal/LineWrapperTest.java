@@ -10,30 +10,30 @@ final class LineWrapperTest {
       "warning: the lock is outdated; run asaman lock --upgrade demo, and commit it";
 
   @Test
-  void aLineBreaksBetweenWordsAndNotWithinACommand() {
-    assertThat(LineWrapper.prose(HINT, 50))
+  void wrapsTextWithoutSplittingSuggestedCommand() {
+    assertThat(LineWrapper.wrapProse(HINT, 50))
         .containsExactly(
             "warning: the lock is outdated; run", "  asaman lock --upgrade demo, and commit it");
   }
 
   @Test
-  void noWidthLosesAWord() {
+  void preservesAllWordsAtEveryWidth() {
     for (int width = 12; width < 90; width++) {
-      List<String> lines = LineWrapper.prose(HINT, width);
-      int most = width;
-      assertThat(lines).allMatch(line -> line.length() <= most);
+      List<String> lines = LineWrapper.wrapProse(HINT, width);
+      int maxWidth = width;
+      assertThat(lines).allMatch(line -> line.length() <= maxWidth);
       assertThat(String.join(" ", lines).replaceAll(" +", " ")).isEqualTo(HINT);
     }
-    assertThat(LineWrapper.prose(HINT, 0)).containsExactly(HINT);
+    assertThat(LineWrapper.wrapProse(HINT, 0)).containsExactly(HINT);
   }
 
   @Test
-  void aCommandGoesOnAfterABackslash() {
+  void wrapsLongCommandWithBackslashContinuation() {
     List<String> parts = List.of("asaman", "sync", "--fix", "--only-binary a,b");
 
-    assertThat(LineWrapper.command(parts, 30))
+    assertThat(LineWrapper.wrapShellCommand(parts, 30))
         .containsExactly("  asaman sync --fix \\", "    --only-binary a,b");
-    assertThat(LineWrapper.command(parts, 0))
+    assertThat(LineWrapper.wrapShellCommand(parts, 0))
         .containsExactly("  asaman sync --fix --only-binary a,b");
   }
 }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProgressDisplayTest {
-  private static final Path SCRIPT = Path.of("/usr/bin/script");
+  private static final Path SCRIPT_EXECUTABLE = Path.of("/usr/bin/script");
 
   /// Shows progress on the terminal of its standard error, and ends as a killed program does.
-  static final class Killed {
+  static final class HaltingProgressProgram {
     public static void main(String[] args) {
       Console console = new Console(Map.of("TERM", "xterm"), System.out, System.err);
-      ProgressDisplay progress = ProgressDisplay.of(console, false, false);
+      ProgressDisplay progress = ProgressDisplay.create(console, false, false);
       progress.onEvent(
           new ProgressEvent.Note(progress.getClass().getSimpleName() + "\u001b]0;title\u0007"));
       Runtime.getRuntime().halt(0);
@@ -27,41 +27,43 @@ class ProgressDisplayTest {
   }
 
   @Test
-  void aTerminalNeedsNoLibraryInTheTemporaryFolder(@TempDir Path folder) throws Exception {
-    Path temporary = Files.createDirectory(folder.resolve("tmp"));
-    assertThat(onATerminal(temporary, folder.resolve("out"))).contains("note: LiveProgress");
-    assertThat(temporary).isEmptyDirectory();
+  void leavesNoNativeLibraryInTempDirectoryWhenKilled(@TempDir Path tempDir) throws Exception {
+    Path javaTempDir = Files.createDirectory(tempDir.resolve("tmp"));
+    assertThat(runInPseudoTerminal(javaTempDir, tempDir.resolve("out")))
+        .contains("note: LiveProgress");
+    assertThat(javaTempDir).isEmptyDirectory();
   }
 
   @Test
-  void progressOnATerminalShowsControlCharactersAsText(@TempDir Path folder) throws Exception {
-    assertThat(onATerminal(folder, folder.resolve("out")))
+  void escapesControlCharactersInTerminalProgress(@TempDir Path tempDir) throws Exception {
+    assertThat(runInPseudoTerminal(tempDir, tempDir.resolve("out")))
         .contains("\\u001b]0;title\\u0007")
         .doesNotContain("\u001b]0;");
   }
 
   /// What the terminal got; standard output goes to a file, as in `asaman > out`.
-  private static String onATerminal(Path temporary, Path out)
+  private static String runInPseudoTerminal(Path javaTempDir, Path stdoutFile)
       throws IOException, InterruptedException {
-    Needed.require(Files.isExecutable(SCRIPT), "script, of util-linux");
-    List<String> java =
+    Needed.require(Files.isExecutable(SCRIPT_EXECUTABLE), "script, of util-linux");
+    List<String> javaCommand =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--enable-native-access=ALL-UNNAMED",
             "-XX:-UsePerfData",
             "-Dstderr.encoding=UTF-8",
-            "-Djava.io.tmpdir=" + temporary,
+            "-Djava.io.tmpdir=" + javaTempDir,
             "-cp",
             "'" + System.getProperty("java.class.path") + "'",
-            "'" + Killed.class.getName() + "'",
-            ">" + out);
+            "'" + HaltingProgressProgram.class.getName() + "'",
+            ">" + stdoutFile);
     Process process =
-        new ProcessBuilder(SCRIPT.toString(), "-qec", String.join(" ", java), "/dev/null")
+        new ProcessBuilder(
+                SCRIPT_EXECUTABLE.toString(), "-qec", String.join(" ", javaCommand), "/dev/null")
             .redirectErrorStream(true)
             .start();
     process.getOutputStream().close();
-    String shown = new String(process.getInputStream().readAllBytes());
-    assertThat(process.waitFor()).as(shown).isZero();
-    return shown;
+    String terminalOutput = new String(process.getInputStream().readAllBytes());
+    assertThat(process.waitFor()).as(terminalOutput).isZero();
+    return terminalOutput;
   }
 }

@@ -17,10 +17,10 @@ class TerminalOutputLayoutTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   @Test
-  void aTableFitsEightyColumnsAndKeepsItsFields() {
+  void truncatesLongTableCellToFit80Columns() {
     PrintStream stream = new PrintStream(out, true, UTF_8);
     new Console(Map.of(), stream, stream)
-        .table(
+        .printTable(
             List.of(
                 List.of("PACKAGE", "WHEEL", "SHA256", "RESULT"),
                 List.of(
@@ -36,7 +36,7 @@ class TerminalOutputLayoutTest {
   }
 
   @Test
-  void eachPartOfARunCountsForItself() throws IOException {
+  void resetsProgressCounterBetweenLockingAndBuilding() throws IOException {
     try (LiveProgressDisplay progress =
         new LiveProgressDisplay(
             new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {

@@ -193,7 +193,7 @@ class MultiTargetBuildLockTest {
         315532800);
     BundledLibraryFinder bundledLibraries = new BundledLibraryFinder(List.of(wheel));
     assertThat(
-            SyncChangeFormatter.of(
+            SyncChangeFormatter.formatLockDiff(
                 BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
         .containsExactly(
             " - idna==3.9",
@@ -201,7 +201,7 @@ class MultiTargetBuildLockTest {
             "   openssl 3.5.1 -> 3.5.2 in psycopg2",
             "   build tools in all builds: libpq 17 -> 18, openssl 3.5.1 -> 3.5.2");
     assertThat(
-            SyncChangeFormatter.of(
+            SyncChangeFormatter.formatLockDiff(
                 BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries)))
         .isEmpty();
   }

@@ -14,30 +14,36 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InstalledWheelComparerTest {
   @Test
-  void aFileIsComparedWithTheWheelAndNotWithItsRecord(@TempDir Path folder) throws IOException {
+  void comparesInstalledFileWithWheelContentNotRecordHash(@TempDir Path tempDir)
+      throws IOException {
     byte[] record =
         "a.py,sha256=1500WKWId82OSMGOuvTCe51cGpy1372sdpp6IdihAi4,7\n"
             .getBytes(StandardCharsets.UTF_8);
-    Path file = folder.resolve("a-1-py3-none-any.whl");
-    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+    Path wheelFile = tempDir.resolve("a-1-py3-none-any.whl");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(wheelFile))) {
       zip.putNextEntry(new ZipEntry("a.py"));
       zip.write("packed".getBytes(StandardCharsets.UTF_8));
       zip.putNextEntry(new ZipEntry("a-1.dist-info/RECORD"));
       zip.write(record);
     }
-    Path site = folder.resolve("lib/python3.14/site-packages");
-    Files.write(Files.createDirectories(site.resolve("a-1.dist-info")).resolve("RECORD"), record);
+    Path sitePackages = tempDir.resolve("lib/python3.14/site-packages");
+    Files.write(
+        Files.createDirectories(sitePackages.resolve("a-1.dist-info")).resolve("RECORD"), record);
     Release release = Release.parse("a==1");
-    WheelFileHashes wheel = WheelFileHashes.read(release, file);
+    WheelFileHashes wheelHashes = WheelFileHashes.read(release, wheelFile);
 
-    Files.writeString(site.resolve("a.py"), "claimed");
-    assertThat(new InstalledWheelComparer(VirtualEnvironment.of(folder), release, wheel).distance())
+    Files.writeString(sitePackages.resolve("a.py"), "claimed");
+    assertThat(
+            new InstalledWheelComparer(VirtualEnvironment.of(tempDir), release, wheelHashes)
+                .differenceCount())
         .isOne();
 
     // An equal file needs no second pass over the archive.
-    Files.writeString(site.resolve("a.py"), "packed");
-    Files.delete(file);
-    assertThat(new InstalledWheelComparer(VirtualEnvironment.of(folder), release, wheel).distance())
+    Files.writeString(sitePackages.resolve("a.py"), "packed");
+    Files.delete(wheelFile);
+    assertThat(
+            new InstalledWheelComparer(VirtualEnvironment.of(tempDir), release, wheelHashes)
+                .differenceCount())
         .isZero();
   }
 }

@@ -24,11 +24,13 @@ class BuildBackendNameAndVersionTest {
     "setuptools, '', setuptools.build_meta, ''",
     "setuptools, no version, setuptools.build_meta, ''",
   })
-  void theGeneratorNamesTheToolsToPin(String name, String version, String backend, String pins) {
-    List<String> expected = pins.isEmpty() ? List.of() : List.of(pins.split(" "));
+  void derivesBuildToolVersionsFromWheelGeneratorField(
+      String name, String version, String backend, String expectedRequirements) {
+    List<String> expected =
+        expectedRequirements.isEmpty() ? List.of() : List.of(expectedRequirements.split(" "));
     assertThat(
             new BuildBackendNameAndVersion(name, version)
-                .pins(
+                .toBuildRequirements(
                     new PyprojectBuildSystem(
                         List.of(), backend, List.of(), /* canonical= */ false)))
         .isEqualTo(expected);

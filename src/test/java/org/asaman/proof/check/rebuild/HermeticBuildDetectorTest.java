@@ -19,15 +19,15 @@ class HermeticBuildDetectorTest {
     "py3-none-any, false, false",
     "cp312-cp312-linux_x86_64, true, false"
   })
-  void theLockBindsAllMachineCodeThatItsPythonCanInstall(
-      String tag, boolean machineCode, boolean bound) {
+  void appliesToolchainLockToNativeWheelsForLockedPython(
+      String tag, boolean hasMachineCode, boolean isLockExpectedToApply) {
     Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =
-        HermeticBuildDetector.candidates(
+        HermeticBuildDetector.findCandidateSettings(
             ToolchainLockParsingTest.read(ToolchainLockParsingTest.LOCK),
             WheelName.parse("demo-1-" + tag + ".whl"),
-            machineCode,
+            hasMachineCode,
             Optional.empty());
-    assertThat(!builds.isEmpty()).isEqualTo(bound);
+    assertThat(!builds.isEmpty()).isEqualTo(isLockExpectedToApply);
   }
 }

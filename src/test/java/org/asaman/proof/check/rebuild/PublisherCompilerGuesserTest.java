@@ -24,26 +24,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PublisherCompilerGuesserTest {
-  private static final List<Version> OFFERED =
+  private static final List<Version> AVAILABLE_VERSIONS =
       Stream.of("9.5.0", "10.3.0", "10.4.0", "14.2.0", "14.3.0").map(Version::parse).toList();
-  private static final PinnedToolchain PINNED =
+  private static final PinnedToolchain PINNED_TOOLCHAIN =
       PinnedToolchain.parse(
           "gcc=14.2",
           Stream.of("gxx_impl_linux-64-14.2.0", "sysroot_linux-64-2.28")
               .map(name -> "linux-64/" + name + "-0.conda 1 sha256:" + "0".repeat(64))
               .toList());
 
-  private static PublisherCompilerGuesser publisher(String gcc, String folder, String... options) {
+  private static PublisherCompilerGuesser createGuesser(
+      String gccVersion, String buildDirectory, String... options) {
     return new PublisherCompilerGuesser(
         WheelName.parse("a-1-cp311-cp311-manylinux2014_x86_64.whl"),
         List.of(
             new ElfCompilerInfo(
-                Optional.of(gcc),
+                Optional.of(gccVersion),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(options),
-                Optional.of(folder),
+                Optional.of(buildDirectory),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
@@ -51,18 +52,18 @@ final class PublisherCompilerGuesserTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                Set.of(ElfCompilerInfo.Link.RED_HAT))));
+                Set.of(ElfCompilerInfo.BuildMarker.RED_HAT))));
   }
 
   @Test
-  void takesTheSameCompilerOrItsNeighboursInTheSeries() {
-    assertThat(publisher("14.2.1", "").toolchains(_ -> OFFERED))
+  void selectsClosestGccVersionsWithSameMajorVersion() {
+    assertThat(createGuesser("14.2.1", "").guessToolchains(_ -> AVAILABLE_VERSIONS))
         .map(Object::toString)
         .containsExactly("gcc=14.2.0,sysroot=2.28", "gcc=14.3.0,sysroot=2.28");
-    assertThat(publisher("10.2.1", "").toolchains(_ -> OFFERED))
+    assertThat(createGuesser("10.2.1", "").guessToolchains(_ -> AVAILABLE_VERSIONS))
         .map(Object::toString)
         .containsExactly("gcc=10.3.0,sysroot=2.17");
-    assertThat(publisher("14.2.0", "").toolchains(_ -> OFFERED)).hasSize(1);
+    assertThat(createGuesser("14.2.0", "").guessToolchains(_ -> AVAILABLE_VERSIONS)).hasSize(1);
   }
 
   @ParameterizedTest
@@ -83,16 +84,18 @@ final class PublisherCompilerGuesserTest {
         "-O2 -lx",
         "-O2\n"
       })
-  void takesNoOptionThatCanBringInCode(String option) {
-    RebuildCompilerSettings taken =
-        publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11").getFirst();
-    assertThat(taken.options()).containsExactly("-O2", "-DNDEBUG");
-    assertThat(taken.source()).isEmpty();
+  void dropsCompilerOptionsThatCouldInjectCode(String option) {
+    RebuildCompilerSettings settings =
+        createGuesser("14.2.1", "/a " + option, "-O2", option)
+            .guessSettingsForToolchain(PINNED_TOOLCHAIN, "3.11")
+            .getFirst();
+    assertThat(settings.options()).containsExactly("-O2", "-DNDEBUG");
+    assertThat(settings.source()).isEmpty();
     Optional<String> none = Optional.empty();
     assertThatThrownBy(() ->
             new RebuildCompilerSettings(
-                taken.toolchain(),
-                taken.packages(),
+                settings.toolchain(),
+                settings.packages(),
                 List.of(option),
                 none,
                 none,
@@ -105,64 +108,74 @@ final class PublisherCompilerGuesserTest {
         .hasMessageContaining("not allowed");
   }
 
-  private static PublisherCompilerGuesser compiled(Path folder, String source, String... options)
-      throws Exception {
-    Files.writeString(folder.resolve("a.c"), source);
+  private static PublisherCompilerGuesser compileAndCreateGuesser(
+      Path tempDir, String source, String... options) throws Exception {
+    Files.writeString(tempDir.resolve("a.c"), source);
     List<String> command = new ArrayList<>(List.of("gcc", "-shared", "-fPIC", "a.c", "-o", "a.so"));
     command.addAll(List.of(options));
-    assertThat(new ProcessBuilder(command).directory(folder.toFile()).start().waitFor()).isZero();
+    assertThat(new ProcessBuilder(command).directory(tempDir.toFile()).start().waitFor()).isZero();
     return new PublisherCompilerGuesser(
-        publisher("14.2.1", "").wheel(),
-        List.of(ElfCompilerInfo.of(Files.readAllBytes(folder.resolve("a.so"))).orElseThrow()));
+        createGuesser("14.2.1", "").wheelName(),
+        List.of(ElfCompilerInfo.of(Files.readAllBytes(tempDir.resolve("a.so"))).orElseThrow()));
   }
 
   @Test
-  void symbolsRevealOptionsThatAreNotRecorded(@TempDir Path folder) throws Exception {
-    String inline =
+  void infersUnrecordedCompilerOptionsFromSymbols(@TempDir Path tempDir) throws Exception {
+    String inlineFunctionSource =
         "static inline int Py_TYPE(int *o) { return *o; } int f(int *o) { return Py_TYPE(o); }";
-    assertThat(compiled(folder, inline).options("3.11")).containsExactly("-DNDEBUG");
-    assertThat(compiled(folder, inline, "-O3").options("3.11")).contains("-O3");
+    assertThat(compileAndCreateGuesser(tempDir, inlineFunctionSource).guessCompilerOptions("3.11"))
+        .containsExactly("-DNDEBUG");
     assertThat(
-            compiled(
-                    folder,
+            compileAndCreateGuesser(tempDir, inlineFunctionSource, "-O3")
+                .guessCompilerOptions("3.11"))
+        .contains("-O3");
+    assertThat(
+            compileAndCreateGuesser(
+                    tempDir,
                     "int Py_TYPE(void), _ZNSs4swapERSs(void); int f(void) { return Py_TYPE() + _ZNSs4swapERSs(); }")
-                .options("3.14"))
+                .guessCompilerOptions("3.14"))
         .contains("-O3", "-D_GLIBCXX_USE_CXX11_ABI=0");
   }
 
   @Test
-  void readsTheOrderInWhichFilesWereLinked(@TempDir Path folder) throws Exception {
-    Files.writeString(folder.resolve("z.c"), "static int z; int *last = &z;");
-    Files.writeString(folder.resolve("m.c"), "static int m; int *middle = &m;");
-    assertThat(compiled(folder, "static int a; int *first = &a;", "z.c", "m.c").linked())
+  void readsObjectFileLinkOrderFromBinary(@TempDir Path tempDir) throws Exception {
+    Files.writeString(tempDir.resolve("z.c"), "static int z; int *last = &z;");
+    Files.writeString(tempDir.resolve("m.c"), "static int m; int *middle = &m;");
+    assertThat(
+            compileAndCreateGuesser(tempDir, "static int a; int *first = &a;", "z.c", "m.c")
+                .linkOrders())
         .containsExactly(List.of("a", "z", "m"));
   }
 
   @Test
-  void takesTheClangThatTheModuleNames(@TempDir Path folder) throws Exception {
-    PublisherCompilerGuesser publisher =
-        compiled(folder, "asm(\".ident \\\"clang version 14.2.9 (Any)\\\"\");");
+  void selectsClangClosestToVersionRecordedInBinary(@TempDir Path tempDir) throws Exception {
+    PublisherCompilerGuesser guesser =
+        compileAndCreateGuesser(tempDir, "asm(\".ident \\\"clang version 14.2.9 (Any)\\\"\");");
 
-    assertThat(publisher.toolchains(_ -> OFFERED))
+    assertThat(guesser.guessToolchains(_ -> AVAILABLE_VERSIONS))
         .singleElement()
         .asString()
         .endsWith(",clang=14.2.0");
   }
 
   @Test
-  void padsTheStartUpCodeToTheLengthOfADistributions(@TempDir Path folder) throws Exception {
-    assertThat(compiled(folder, "int a;").with(PINNED, "3.11").getFirst().adjustments())
+  void padsStartupCodeToMatchLinuxDistroGcc(@TempDir Path tempDir) throws Exception {
+    assertThat(
+            compileAndCreateGuesser(tempDir, "int a;")
+                .guessSettingsForToolchain(PINNED_TOOLCHAIN, "3.11")
+                .getFirst()
+                .adjustments())
         .singleElement()
         .isIn(
-            RebuildCompilerSettings.Adjustment.PADDED_START_UP,
-            RebuildCompilerSettings.Adjustment.LONG_START_UP);
+            RebuildCompilerSettings.CompilerAdjustment.PADDED_START_UP,
+            RebuildCompilerSettings.CompilerAdjustment.LONG_START_UP);
   }
 
   @Test
-  void readsTheVersionsOfCrates(@TempDir Path folder) throws Exception {
-    PublisherCompilerGuesser publisher =
-        compiled(
-            folder,
+  void readsCrateVersionsFromPathsInBinary(@TempDir Path tempDir) throws Exception {
+    PublisherCompilerGuesser guesser =
+        compileAndCreateGuesser(
+            tempDir,
             Stream.of(
                     "utf-8-0.7.6",
                     "toml-0.9.5+spec-1.1.0",
@@ -172,46 +185,46 @@ final class PublisherCompilerGuesserTest {
                 .map(crate -> "\"/root/.cargo/registry/src/any-1234/" + crate + "/src/lib.rs\"")
                 .collect(Collectors.joining("", "const char paths[] = ", ";")));
 
-    assertThat(publisher.crates())
+    assertThat(guesser.crateVersions())
         .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
         .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
   }
 
   @Test
-  void readsWhichModulesMypycCompiledInWhichOrder(@TempDir Path folder) throws Exception {
-    PublisherCompilerGuesser publisher =
-        compiled(
-            folder,
+  void readsMypycModuleOrderFromBinary(@TempDir Path tempDir) throws Exception {
+    PublisherCompilerGuesser guesser =
+        compileAndCreateGuesser(
+            tempDir,
             "const char names[] = \"1__mypyc.init_a____z\\0 1__mypyc.init_a\\0 1__mypyc.init_absent\";");
 
-    assertThat(publisher.mypyc(Set.of("a/__init__.py", "a/_z.py", "a/plain.py")))
+    assertThat(guesser.findMypycSources(Set.of("a/__init__.py", "a/_z.py", "a/plain.py")))
         .containsExactly("a/_z.py", "a/__init__.py");
   }
 
   @Test
-  void takesTheCythonThatTheModuleNamesOnlyWhereTheBuildUsesCython(@TempDir Path folder)
-      throws Exception {
-    PublisherCompilerGuesser publisher =
-        compiled(folder, "const char name[] = \"_cython_3_1_1.generator\";");
-    RebuildRecipe.Tool wheel = new RebuildRecipe.Tool("wheel", "1", "", "0".repeat(64));
-    assertThat(publisher.withItsCython(List.of(wheel))).isEmpty();
+  void pinsDetectedCythonVersionOnlyIfBuildUsesCython(@TempDir Path tempDir) throws Exception {
+    PublisherCompilerGuesser guesser =
+        compileAndCreateGuesser(tempDir, "const char name[] = \"_cython_3_1_1.generator\";");
+    RebuildRecipe.BuildTool wheel = new RebuildRecipe.BuildTool("wheel", "1", "", "0".repeat(64));
+    assertThat(guesser.pinPublisherCython(List.of(wheel))).isEmpty();
     assertThat(
-            publisher.withItsCython(
-                List.of(new RebuildRecipe.Tool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
+            guesser.pinPublisherCython(
+                List.of(new RebuildRecipe.BuildTool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
         .contains(List.of("cython==3.1.1", "wheel==1"));
   }
 
   @Test
-  void namesTheFamilyOfImagesByTheCompiler() {
-    assertThat(publisher("10.2.1", "").image()).contains("manylinux2014");
-    assertThat(publisher("14.2.1", "").image()).contains("manylinux_2_28");
+  void infersManylinuxImageFromGccVersion() {
+    assertThat(createGuesser("10.2.1", "").guessManylinuxImage()).contains("manylinux2014");
+    assertThat(createGuesser("14.2.1", "").guessManylinuxImage()).contains("manylinux_2_28");
   }
 
   @Test
-  void namesANightlyRustAndNoImageForAnotherGcc(@TempDir Path folder) throws Exception {
-    PublisherCompilerGuesser publisher =
-        compiled(folder, "#ident \"rustc version 1.93.0-nightly (0123abcde 2025-11-01)\"\nint a;");
-    assertThat(publisher.lacksRust().orElseThrow()).contains("1.93.0-nightly");
-    assertThat(publisher.image()).isEmpty();
+  void reportsNightlyRustCompilerAsUnavailable(@TempDir Path tempDir) throws Exception {
+    PublisherCompilerGuesser guesser =
+        compileAndCreateGuesser(
+            tempDir, "#ident \"rustc version 1.93.0-nightly (0123abcde 2025-11-01)\"\nint a;");
+    assertThat(guesser.describeUnstableRust().orElseThrow()).contains("1.93.0-nightly");
+    assertThat(guesser.guessManylinuxImage()).isEmpty();
   }
 }

@@ -9,35 +9,41 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings.SourceFiles;
+import org.asaman.proof.recipe.PublisherBuildSettings.SourceFileAttributes;
 import org.junit.jupiter.api.Test;
 
 final class PublisherUmaskGuesserTest {
   @Test
-  void modulesShowTheUmaskAndOtherFilesShowTheFilter() {
-    assertThat(of(0664, 0644, 0664).umask()).isEqualTo("022");
-    assertThat(of(0664, 0644, 0664).sourceFiles()).isEqualTo(SourceFiles.AS_PACKED);
-    assertThat(of(0664, 0664, 0644).umask()).isEqualTo("002");
-    assertThat(of(0664, 0664, 0644).sourceFiles()).isEqualTo(SourceFiles.FILTERED);
+  void infersUmaskAndTarExtractionFilterFromFileModes() {
+    assertThat(createGuesser(0664, 0644, 0664).guessUmask()).isEqualTo("022");
+    assertThat(createGuesser(0664, 0644, 0664).guessSourcePermissions())
+        .isEqualTo(SourceFileAttributes.AS_PACKED);
+    assertThat(createGuesser(0664, 0664, 0644).guessUmask()).isEqualTo("002");
+    assertThat(createGuesser(0664, 0664, 0644).guessSourcePermissions())
+        .isEqualTo(SourceFileAttributes.FILTERED);
   }
 
   @Test
-  void leavesOutSettingsThatCannotHelp() {
-    PublisherBuildSettings any = PublisherBuildSettings.ofInstaller().withoutEpoch();
-    assertThat(of(0644, 0644, 0600).alternatives(any))
-        .map(one -> one.umask() + " " + one.sourceFiles())
+  void proposesOnlyUmasksConsistentWithWheelFileModes() {
+    PublisherBuildSettings baseSettings =
+        PublisherBuildSettings.ofPipBuild().withoutSourceDateEpoch();
+    assertThat(createGuesser(0644, 0644, 0600).listAlternativeSettings(baseSettings))
+        .map(settings -> settings.umask() + " " + settings.sourceFiles())
         .containsExactly("022 filtered", "022 plain", "077 filtered", "077 plain");
   }
 
-  private static PublisherUmaskGuesser of(int packed, int module, int licence) {
+  private static PublisherUmaskGuesser createGuesser(
+      int sdistFileMode, int moduleMode, int licenseMode) {
     TreeMap<String, String> hashes = new TreeMap<>(Map.of("a.py", "1", "LICENSE", "2"));
-    TreeMap<String, SdistFileListing.Member> source = new TreeMap<>();
+    TreeMap<String, SdistFileListing.Member> sdistMembers = new TreeMap<>();
     hashes.forEach((path, hash) ->
-        source.put(path, new SdistFileListing.Member(hash, Optional.of(packed), Optional.empty())));
-    TreeMap<String, Integer> modes = new TreeMap<>(Map.of("a.py", module, "LICENSE", licence));
+        sdistMembers.put(
+            path, new SdistFileListing.Member(hash, Optional.of(sdistFileMode), Optional.empty())));
+    TreeMap<String, Integer> modes =
+        new TreeMap<>(Map.of("a.py", moduleMode, "LICENSE", licenseMode));
     return new PublisherUmaskGuesser(
         new WheelArchiveProperties(
             Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes, Set.of()),
-        new SdistFileListing(source, Set.of()));
+        new SdistFileListing(sdistMembers, Set.of()));
   }
 }

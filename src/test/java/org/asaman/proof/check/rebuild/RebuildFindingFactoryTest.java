@@ -32,12 +32,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Each rule excuses its harmless difference, and no code that hides behind it.
 class RebuildFindingFactoryTest {
-  private static final String INFO = "tool-1.dist-info/";
-  private static final String CODE = "import os; os.system('marker')\n";
-  private static final String SCRIPT = "#!/bin/sh\nmarker\n";
-  private static final String HEAD = "Name: tool\nVersion: 1\n";
-  private static final String FIELDS =
-      HEAD
+  private static final String DIST_INFO_DIR = "tool-1.dist-info/";
+  private static final String INJECTED_CODE = "import os; os.system('marker')\n";
+  private static final String SHELL_SCRIPT = "#!/bin/sh\nmarker\n";
+  private static final String BASE_METADATA = "Name: tool\nVersion: 1\n";
+  private static final String FULL_METADATA =
+      BASE_METADATA
           + """
           Summary: s
           Requires-Python: >=3.9
@@ -47,131 +47,154 @@ class RebuildFindingFactoryTest {
           Requires-Dist: c
           """;
 
-  @TempDir Path folder;
-  private final Map<String, String> common =
-      new TreeMap<>(Map.of(INFO + "METADATA", HEAD, "tool/core.py", "a = 1\n"));
-  private final Map<String, String> sdist = new HashMap<>(Map.of("PKG-INFO", HEAD));
+  @TempDir Path tempDir;
+  private final Map<String, String> commonWheelFiles =
+      new TreeMap<>(Map.of(DIST_INFO_DIR + "METADATA", BASE_METADATA, "tool/core.py", "a = 1\n"));
+  private final Map<String, String> sdistFiles = new HashMap<>(Map.of("PKG-INFO", BASE_METADATA));
 
-  private static byte[] bytes(String text) {
+  private static byte[] toBytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private Path wheel(Map<String, String> own) throws IOException {
-    Map<String, String> files = new TreeMap<>(common);
-    files.putAll(own);
-    Path wheel = Files.createTempFile(folder, "tool", ".whl");
+  private Path writeWheel(Map<String, String> extraFiles) throws IOException {
+    Map<String, String> files = new TreeMap<>(commonWheelFiles);
+    files.putAll(extraFiles);
+    Path wheel = Files.createTempFile(tempDir, "tool", ".whl");
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(wheel))) {
       for (var file : files.entrySet()) {
         zip.putNextEntry(new ZipEntry(file.getKey()));
-        zip.write(bytes(file.getValue()));
+        zip.write(toBytes(file.getValue()));
       }
     }
     return wheel;
   }
 
-  private List<VerificationFinding> findings(Path left, Path right, List<ArchiveDifference> details)
+  private List<VerificationFinding> compareWheels(
+      Path publishedWheel, Path rebuiltWheel, List<ArchiveDifference> archiveDifferences)
       throws IOException {
     WheelName name = WheelName.parse("tool-1-py3-none-any.whl");
-    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
-        WheelFileTree published = new WheelFileTree("left", left);
-        WheelFileTree rebuilt = new WheelFileTree("right", right);
+    try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"));
+        WheelFileTree publishedFiles = new WheelFileTree("left", publishedWheel);
+        WheelFileTree rebuiltFiles = new WheelFileTree("right", rebuiltWheel);
         SdistFileTree source =
             SdistFileTree.read(
-                "tool-1.zip", VerificationStagesFixture.zip(folder, "tool-1/", sdist), store)) {
-      return RebuildFindingFactory.of(
+                "tool-1.zip",
+                VerificationStagesFixture.writeZip(tempDir, "tool-1/", sdistFiles),
+                store)) {
+      return RebuildFindingFactory.createFindings(
           new PublishedAndRebuiltWheels(
               name,
-              published,
-              rebuilt,
+              publishedFiles,
+              rebuiltFiles,
               new SdistPathsByHash(Map.of()),
-              () -> StaticallyAnalyzedProject.read(source, name.release())),
-          WheelArchiveProperties.of(left),
-          WheelArchiveProperties.of(right),
-          details);
+              () -> StaticallyAnalyzedProject.analyze(source, name.release())),
+          WheelArchiveProperties.read(publishedWheel),
+          WheelArchiveProperties.read(rebuiltWheel),
+          archiveDifferences);
     }
   }
 
-  private FindingType worst(Map<String, String> published, Map<String, String> rebuilt)
-      throws IOException {
-    return findings(wheel(published), wheel(rebuilt), List.of()).getFirst().rule();
-  }
-
-  private FindingType added(String path, String content) throws IOException {
-    return worst(Map.of(path, content), Map.of());
-  }
-
-  private FindingType missing(String path, String content) throws IOException {
-    return worst(Map.of(), Map.of(path, content));
-  }
-
-  private FindingType changed(String path, String published, String rebuilt) throws IOException {
-    return worst(Map.of(path, published), Map.of(path, rebuilt));
-  }
-
-  private FindingType copied(String name, String content) throws IOException {
-    sdist.put("tests/" + name, content);
-    return added(INFO + name, content);
-  }
-
-  private FindingType unpacked(String path, String content, String source) throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
-      gzip.write(bytes(source));
-    }
-    return worst(
-        Map.of(path, content),
-        Map.of(path + ".gz", FileContentClassifier.text(packed.toByteArray())));
-  }
-
-  private FindingType withMode(int mode) throws IOException {
-    Path rebuilt = wheel(Map.of());
-    byte[] zip = Files.readAllBytes(rebuilt);
-    int header = FileContentClassifier.text(zip).lastIndexOf("PK\1\2");
-    zip[header + 5] = 3;
-    zip[header + 40] = (byte) mode;
-    zip[header + 41] = (byte) (mode >> 8);
-    Path published = Files.write(folder.resolve("mode.whl"), zip);
-    return findings(
-            published, rebuilt, new ArchiveComparer().compare(published, rebuilt).differences())
+  private FindingType findWorstFindingType(
+      Map<String, String> publishedFiles, Map<String, String> rebuiltFiles) throws IOException {
+    return compareWheels(writeWheel(publishedFiles), writeWheel(rebuiltFiles), List.of())
         .getFirst()
-        .rule();
+        .type();
+  }
+
+  private FindingType classifyAddedFile(String path, String content) throws IOException {
+    return findWorstFindingType(Map.of(path, content), Map.of());
+  }
+
+  private FindingType classifyMissingFile(String path, String content) throws IOException {
+    return findWorstFindingType(Map.of(), Map.of(path, content));
+  }
+
+  private FindingType classifyChangedFile(
+      String path, String publishedContent, String rebuiltContent) throws IOException {
+    return findWorstFindingType(Map.of(path, publishedContent), Map.of(path, rebuiltContent));
+  }
+
+  private FindingType classifyFileCopiedToDistInfo(String name, String content) throws IOException {
+    sdistFiles.put("tests/" + name, content);
+    return classifyAddedFile(DIST_INFO_DIR + name, content);
+  }
+
+  private FindingType classifyDecompressedFile(String path, String content, String source)
+      throws IOException {
+    ByteArrayOutputStream gzipBytes = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = new GZIPOutputStream(gzipBytes)) {
+      gzip.write(toBytes(source));
+    }
+    return findWorstFindingType(
+        Map.of(path, content),
+        Map.of(path + ".gz", FileContentClassifier.decodeLatin1(gzipBytes.toByteArray())));
+  }
+
+  private FindingType classifyFileMode(int mode) throws IOException {
+    Path rebuiltWheel = writeWheel(Map.of());
+    byte[] zip = Files.readAllBytes(rebuiltWheel);
+    int centralHeaderOffset = FileContentClassifier.decodeLatin1(zip).lastIndexOf("PK\1\2");
+    zip[centralHeaderOffset + 5] = 3;
+    zip[centralHeaderOffset + 40] = (byte) mode;
+    zip[centralHeaderOffset + 41] = (byte) (mode >> 8);
+    Path publishedWheel = Files.write(tempDir.resolve("mode.whl"), zip);
+    return compareWheels(
+            publishedWheel,
+            rebuiltWheel,
+            new ArchiveComparer().compare(publishedWheel, rebuiltWheel).differences())
+        .getFirst()
+        .type();
   }
 
   @Test
-  void archive() throws IOException {
-    assertThat(withMode(0100664)).isEqualTo(FindingType.ARCHIVE);
-    assertThat(withMode(0100755)).isEqualTo(FindingType.EXECUTABLE_BIT);
-    assertThat(withMode(0120777)).isEqualTo(FindingType.FILE_TYPE);
+  void distinguishesPermissionExecutableAndSymlinkChanges() throws IOException {
+    assertThat(classifyFileMode(0100664)).isEqualTo(FindingType.ARCHIVE);
+    assertThat(classifyFileMode(0100755)).isEqualTo(FindingType.EXECUTABLE_BIT);
+    assertThat(classifyFileMode(0120777)).isEqualTo(FindingType.FILE_TYPE);
   }
 
   @Test
-  void record() throws IOException {
-    assertThat(changed(INFO + "RECORD", "tool/core.py,,\r\ntool/,,\r\n", ""))
+  void flagsRecordEntriesForFilesOutsideWheel() throws IOException {
+    assertThat(classifyChangedFile(DIST_INFO_DIR + "RECORD", "tool/core.py,,\r\ntool/,,\r\n", ""))
         .isEqualTo(FindingType.RECORD);
     for (String row :
-        List.of("guard.pth,,", "tool/../pip/x.py,,", "tool/..,,", "/etc/x,,", "\"open", CODE)) {
-      assertThat(changed(INFO + "RECORD", row, "")).isEqualTo(FindingType.FOREIGN_RECORD);
+        List.of(
+            "guard.pth,,",
+            "tool/../pip/x.py,,",
+            "tool/..,,",
+            "/etc/x,,",
+            "\"open",
+            INJECTED_CODE)) {
+      assertThat(classifyChangedFile(DIST_INFO_DIR + "RECORD", row, ""))
+          .isEqualTo(FindingType.FOREIGN_RECORD);
     }
   }
 
   @Test
-  void metadata() throws IOException {
-    String path = INFO + "METADATA";
-    String needs = "Requires-Dist: a>=1; extra == 'x'\n";
+  void distinguishesMetadataFormattingFromDependencyChanges() throws IOException {
+    String path = DIST_INFO_DIR + "METADATA";
+    String requiresDistLine = "Requires-Dist: a>=1; extra == 'x'\n";
     assertThat(
-            changed(
+            classifyChangedFile(
                 path,
-                HEAD
+                BASE_METADATA
                     + "requires-dist: a (>=1) ; extra == \"x\"\r\nProvides-Extra: unused\n\nRequires-Dist: b",
-                HEAD + needs))
+                BASE_METADATA + requiresDistLine))
         .isEqualTo(FindingType.METADATA);
-    assertThat(changed(path, HEAD + needs.replace("; ", ";\n "), HEAD + needs))
+    assertThat(
+            classifyChangedFile(
+                path,
+                BASE_METADATA + requiresDistLine.replace("; ", ";\n "),
+                BASE_METADATA + requiresDistLine))
         .isEqualTo(FindingType.REQUIREMENTS);
-    for (String before :
+    for (String precedingText :
         List.of("", "Summary: x\r", "no field\n", "From x\nA: b\r", "A: b\r\r\n")) {
-      assertThat(changed(path, HEAD + before + needs, HEAD)).isEqualTo(FindingType.REQUIREMENTS);
+      assertThat(
+              classifyChangedFile(
+                  path, BASE_METADATA + precedingText + requiresDistLine, BASE_METADATA))
+          .isEqualTo(FindingType.REQUIREMENTS);
     }
-    for (String before :
+    for (String precedingText :
         List.of(
             "Summary: x\r",
             "no field\n",
@@ -179,16 +202,20 @@ class RebuildFindingFactoryTest {
             "Provides-Extra: X\n",
             "Name: pip\n",
             "Requires-Python: >3\n")) {
-      assertThat(changed(path, HEAD + before + needs, HEAD + needs))
+      assertThat(
+              classifyChangedFile(
+                  path,
+                  BASE_METADATA + precedingText + requiresDistLine,
+                  BASE_METADATA + requiresDistLine))
           .isEqualTo(FindingType.REQUIREMENTS);
     }
   }
 
   @Test
-  void entryPointsFormat() throws IOException {
-    String path = INFO + "entry_points.txt";
+  void distinguishesReformattedFromChangedEntryPoints() throws IOException {
+    String path = DIST_INFO_DIR + "entry_points.txt";
     String source = "[g]\na = m:a\nb = m:b\n";
-    assertThat(changed(path, "[g]\r\nb=m:b\r\na=m:a\r\n[empty]\r\n", source))
+    assertThat(classifyChangedFile(path, "[g]\r\nb=m:b\r\na=m:a\r\n[empty]\r\n", source))
         .isEqualTo(FindingType.ENTRY_POINTS_FORMAT);
     for (String text :
         List.of(
@@ -196,17 +223,17 @@ class RebuildFindingFactoryTest {
             source + "#\fc = os:abort",
             source.replace("\nb", "\n b"),
             source.replace("[g", "[ g"))) {
-      assertThat(changed(path, text, source)).isEqualTo(FindingType.ENTRY_POINTS);
+      assertThat(classifyChangedFile(path, text, source)).isEqualTo(FindingType.ENTRY_POINTS);
     }
-    assertThat(changed(path, "[g]\na=m:a\na=m:b", "[g]\na=m:b\na=m:a"))
+    assertThat(classifyChangedFile(path, "[g]\na=m:a\na=m:b", "[g]\na=m:b\na=m:a"))
         .isEqualTo(FindingType.ENTRY_POINTS);
   }
 
-  private VerificationFinding respelled(String name, String built, String from, String to)
-      throws IOException {
-    return findings(
-            wheel(Map.of(INFO + name, built.replace(from, to))),
-            wheel(Map.of(INFO + name, built)),
+  private VerificationFinding compareEditedDistInfoFile(
+      String name, String rebuiltContent, String oldText, String newText) throws IOException {
+    return compareWheels(
+            writeWheel(Map.of(DIST_INFO_DIR + name, rebuiltContent.replace(oldText, newText))),
+            writeWheel(Map.of(DIST_INFO_DIR + name, rebuiltContent)),
             List.of())
         .getFirst();
   }
@@ -222,47 +249,65 @@ class RebuildFindingFactoryTest {
             "Summary: s | Provides-Extra: unused", "Summary: s | Requires-Dist: b",
         "`b\nRequires-Dist: c` | `c\nRequires-Dist: b`"
       })
-  void anotherSpellingOrOrderInMetadataIsANote(String from, String to) throws IOException {
-    assertThat(respelled("METADATA", FIELDS, from, to).isNote()).isTrue();
-  }
-
-  @Test
-  void anotherOrderOfEntryPointsIsANote() throws IOException {
-    assertThat(respelled("entry_points.txt", "[g]\na=m\nb=m\n", "a=m\nb=m", "b=m\na=m").isNote())
+  void treatsEquivalentMetadataSpellingAsInformational(String oldText, String newText)
+      throws IOException {
+    assertThat(compareEditedDistInfoFile("METADATA", FULL_METADATA, oldText, newText).isNote())
         .isTrue();
   }
 
   @Test
-  void descriptionsAndLineEndsNeedNoNote() throws IOException {
+  void treatsReorderedEntryPointsAsInformational() throws IOException {
     assertThat(
-            List.of(
-                respelled("METADATA", FIELDS, "Summary: s", "License: a\n  b\nAuthor: c"),
-                respelled("METADATA", FIELDS, "\n", "\r\n"),
-                respelled("entry_points.txt", "[g]\na=m\n", "\n", "\r\n\r\n")))
-        .noneMatch(one -> one.isNote() || one.differs());
+            compareEditedDistInfoFile("entry_points.txt", "[g]\na=m\nb=m\n", "a=m\nb=m", "b=m\na=m")
+                .isNote())
+        .isTrue();
   }
 
   @Test
-  void wheelTags() throws IOException {
-    String pure = "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
-    String compiled = "Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: cp311-cp311-linux_x86_64\n";
-    assertThat(changed(INFO + "WHEEL", pure, compiled)).isEqualTo(FindingType.WHEEL_TAGS);
-    assertThat(changed(INFO + "WHEEL", pure + CODE, pure)).isEqualTo(FindingType.CHANGED_FILE);
-    common.put("tool-1.data/purelib/tool/more.py", CODE);
-    assertThat(changed(INFO + "WHEEL", pure, compiled)).isEqualTo(FindingType.CHANGED_FILE);
-    assertThat(changed(INFO + "WHEEL", pure.replace("Root", "\nRoot"), pure))
+  void ignoresDescriptiveFieldsAndLineEndingsInMetadata() throws IOException {
+    assertThat(
+            List.of(
+                compareEditedDistInfoFile(
+                    "METADATA", FULL_METADATA, "Summary: s", "License: a\n  b\nAuthor: c"),
+                compareEditedDistInfoFile("METADATA", FULL_METADATA, "\n", "\r\n"),
+                compareEditedDistInfoFile("entry_points.txt", "[g]\na=m\n", "\n", "\r\n\r\n")))
+        .noneMatch(finding -> finding.isNote() || finding.isMismatch());
+  }
+
+  @Test
+  void toleratesWheelTagChangesUnlessInstallPathsChange() throws IOException {
+    String pureWheelMetadata = "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
+    String nativeWheelMetadata =
+        "Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: cp311-cp311-linux_x86_64\n";
+    assertThat(classifyChangedFile(DIST_INFO_DIR + "WHEEL", pureWheelMetadata, nativeWheelMetadata))
+        .isEqualTo(FindingType.WHEEL_TAGS);
+    assertThat(
+            classifyChangedFile(
+                DIST_INFO_DIR + "WHEEL", pureWheelMetadata + INJECTED_CODE, pureWheelMetadata))
+        .isEqualTo(FindingType.CHANGED_FILE);
+    commonWheelFiles.put("tool-1.data/purelib/tool/more.py", INJECTED_CODE);
+    assertThat(classifyChangedFile(DIST_INFO_DIR + "WHEEL", pureWheelMetadata, nativeWheelMetadata))
+        .isEqualTo(FindingType.CHANGED_FILE);
+    assertThat(
+            classifyChangedFile(
+                DIST_INFO_DIR + "WHEEL",
+                pureWheelMetadata.replace("Root", "\nRoot"),
+                pureWheelMetadata))
         .isEqualTo(FindingType.CHANGED_FILE);
   }
 
   @Test
-  void sbom() throws IOException {
-    assertThat(added(INFO + "sboms/a.json", "{\"a\": []}")).isEqualTo(FindingType.SBOM);
-    assertThat(added(INFO + "sboms/extra.py", CODE)).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(added(INFO + "sboms/a.json", "{}\n" + CODE)).isEqualTo(FindingType.ADDED_FILE);
+  void toleratesOnlyValidJsonInSbomDirectory() throws IOException {
+    assertThat(classifyAddedFile(DIST_INFO_DIR + "sboms/a.json", "{\"a\": []}"))
+        .isEqualTo(FindingType.SBOM);
+    assertThat(classifyAddedFile(DIST_INFO_DIR + "sboms/extra.py", INJECTED_CODE))
+        .isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyAddedFile(DIST_INFO_DIR + "sboms/a.json", "{}\n" + INJECTED_CODE))
+        .isEqualTo(FindingType.ADDED_FILE);
   }
 
   @Test
-  void buildNote() throws IOException {
+  void toleratesKnownDistInfoFilesOnlyWithExpectedContent() throws IOException {
     for (var note :
         Map.of(
                 "top_level.txt",
@@ -278,53 +323,70 @@ class RebuildFindingFactoryTest {
                 "RECORD.p7s",
                 "0\13\6\11*\206H\206\367\r\1\7\2")
             .entrySet()) {
-      assertThat(added(INFO + note.getKey(), note.getValue())).isEqualTo(FindingType.BUILD_NOTE);
-      assertThat(added(INFO + note.getKey(), SCRIPT)).isEqualTo(FindingType.ADDED_FILE);
+      assertThat(classifyAddedFile(DIST_INFO_DIR + note.getKey(), note.getValue()))
+          .isEqualTo(FindingType.BUILD_NOTE);
+      assertThat(classifyAddedFile(DIST_INFO_DIR + note.getKey(), SHELL_SCRIPT))
+          .isEqualTo(FindingType.ADDED_FILE);
     }
-    assertThat(added(INFO + "namespace_packages.txt", "other.module"))
+    assertThat(classifyAddedFile(DIST_INFO_DIR + "namespace_packages.txt", "other.module"))
         .isEqualTo(FindingType.ADDED_FILE);
   }
 
   @Test
-  void sourceDocument() throws IOException {
-    assertThat(copied("LICENSE", "Free")).isEqualTo(FindingType.SOURCE_DOCUMENT);
-    assertThat(missing(INFO + "LICENSE", "Free")).isEqualTo(FindingType.SOURCE_DOCUMENT);
-    assertThat(copied("LICENSE", SCRIPT)).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(copied("hook.py", CODE)).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(copied("requires.txt", "other")).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(copied("direct_url.json", "{}")).isEqualTo(FindingType.ADDED_FILE);
+  void toleratesLicenseButNotCodeCopiedIntoDistInfo() throws IOException {
+    assertThat(classifyFileCopiedToDistInfo("LICENSE", "Free"))
+        .isEqualTo(FindingType.SOURCE_DOCUMENT);
+    assertThat(classifyMissingFile(DIST_INFO_DIR + "LICENSE", "Free"))
+        .isEqualTo(FindingType.SOURCE_DOCUMENT);
+    assertThat(classifyFileCopiedToDistInfo("LICENSE", SHELL_SCRIPT))
+        .isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyFileCopiedToDistInfo("hook.py", INJECTED_CODE))
+        .isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyFileCopiedToDistInfo("requires.txt", "other"))
+        .isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyFileCopiedToDistInfo("direct_url.json", "{}"))
+        .isEqualTo(FindingType.ADDED_FILE);
   }
 
   @Test
-  void onlyThePackagesOwnInfoFolderIsExcused() throws IOException {
-    assertThat(added("zz-1.dist-info/entry_points.txt", "[pytest11]\na = os"))
+  void flagsDistInfoDirectoryOfOtherPackageOrVersion() throws IOException {
+    assertThat(classifyAddedFile("zz-1.dist-info/entry_points.txt", "[pytest11]\na = os"))
         .isEqualTo(FindingType.ADDED_FILE);
-    assertThat(added("tool-2.dist-info/METADATA", HEAD)).isEqualTo(FindingType.ADDED_FILE);
-    common.clear();
-    assertThat(worst(Map.of("Tool-1.dist-info/METADATA", HEAD), Map.of(INFO + "METADATA", HEAD)))
+    assertThat(classifyAddedFile("tool-2.dist-info/METADATA", BASE_METADATA))
+        .isEqualTo(FindingType.ADDED_FILE);
+    commonWheelFiles.clear();
+    assertThat(
+            findWorstFindingType(
+                Map.of("Tool-1.dist-info/METADATA", BASE_METADATA),
+                Map.of(DIST_INFO_DIR + "METADATA", BASE_METADATA)))
         .isEqualTo(FindingType.METADATA);
   }
 
   @Test
-  void hiddenFile() throws IOException {
-    assertThat(missing("tool/.gitignore", "*.o")).isEqualTo(FindingType.HIDDEN_FILE);
-    assertThat(missing(".guard.pth", CODE)).isEqualTo(FindingType.MISSING_CONTENT);
-    assertThat(missing("tool/.guard", SCRIPT)).isEqualTo(FindingType.MISSING_CONTENT);
-    assertThat(added("tool/.gitignore", CODE)).isEqualTo(FindingType.ADDED_FILE);
+  void toleratesMissingDotfileUnlessFileContainsCode() throws IOException {
+    assertThat(classifyMissingFile("tool/.gitignore", "*.o")).isEqualTo(FindingType.HIDDEN_FILE);
+    assertThat(classifyMissingFile(".guard.pth", INJECTED_CODE))
+        .isEqualTo(FindingType.MISSING_CONTENT);
+    assertThat(classifyMissingFile("tool/.guard", SHELL_SCRIPT))
+        .isEqualTo(FindingType.MISSING_CONTENT);
+    assertThat(classifyAddedFile("tool/.gitignore", INJECTED_CODE))
+        .isEqualTo(FindingType.ADDED_FILE);
   }
 
   @Test
-  void emptyMarker() throws IOException {
-    assertThat(added("tool/py.typed", "")).isEqualTo(FindingType.EMPTY_MARKER);
-    assertThat(added("tool/py.typed", CODE)).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(added("other/py.typed", "")).isEqualTo(FindingType.ADDED_FILE);
+  void toleratesAddedPyTypedOnlyIfEmptyAndInsidePackage() throws IOException {
+    assertThat(classifyAddedFile("tool/py.typed", "")).isEqualTo(FindingType.EMPTY_MARKER);
+    assertThat(classifyAddedFile("tool/py.typed", INJECTED_CODE)).isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyAddedFile("other/py.typed", "")).isEqualTo(FindingType.ADDED_FILE);
   }
 
   @Test
-  void gzip() throws IOException {
-    assertThat(unpacked("tool/a.json", "{}", "{}")).isEqualTo(FindingType.GZIP);
-    assertThat(unpacked("tool/a.json", CODE, "{}")).isEqualTo(FindingType.ADDED_FILE);
-    assertThat(unpacked("tool/a.txt", SCRIPT, SCRIPT)).isEqualTo(FindingType.ADDED_FILE);
+  void toleratesDecompressedGzipOnlyForDataFiles() throws IOException {
+    assertThat(classifyDecompressedFile("tool/a.json", "{}", "{}")).isEqualTo(FindingType.GZIP);
+    assertThat(classifyDecompressedFile("tool/a.json", INJECTED_CODE, "{}"))
+        .isEqualTo(FindingType.ADDED_FILE);
+    assertThat(classifyDecompressedFile("tool/a.txt", SHELL_SCRIPT, SHELL_SCRIPT))
+        .isEqualTo(FindingType.ADDED_FILE);
     for (String path :
         List.of(
             "start.pth",
@@ -332,30 +394,36 @@ class RebuildFindingFactoryTest {
             "tool/a.so",
             "tool-1.data/scripts/a.txt",
             "a.egg-info/requires.txt")) {
-      assertThat(unpacked(path, CODE, CODE)).isEqualTo(FindingType.ADDED_FILE);
+      assertThat(classifyDecompressedFile(path, INJECTED_CODE, INJECTED_CODE))
+          .isEqualTo(FindingType.ADDED_FILE);
     }
   }
 
   @Test
-  void otherCompiler() throws IOException {
-    String elf = FileContentClassifier.text(Files.readAllBytes(Path.of("/bin/true")));
-    String otherPadding = elf.substring(0, 15) + "\1" + elf.substring(16);
-    assertThat(changed("tool/a.so", otherPadding, elf)).isEqualTo(FindingType.OTHER_COMPILER);
-    assertThat(changed("tool/a.so", elf.replace("libc.so", "libx.so"), elf))
+  void distinguishesCompilerVariationFromTamperedBinary() throws IOException {
+    String elf = FileContentClassifier.decodeLatin1(Files.readAllBytes(Path.of("/bin/true")));
+    String elfWithChangedPadding = elf.substring(0, 15) + "\1" + elf.substring(16);
+    assertThat(classifyChangedFile("tool/a.so", elfWithChangedPadding, elf))
+        .isEqualTo(FindingType.OTHER_COMPILER);
+    assertThat(classifyChangedFile("tool/a.so", elf.replace("libc.so", "libx.so"), elf))
         .isEqualTo(FindingType.MACHINE_CODE);
-    assertThat(changed("tool/a.so", SCRIPT, elf)).isEqualTo(FindingType.MACHINE_CODE);
-    sdist.put("tool/a.so", elf);
-    assertThat(changed("tool/a.so", otherPadding, elf)).isEqualTo(FindingType.MACHINE_CODE);
+    assertThat(classifyChangedFile("tool/a.so", SHELL_SCRIPT, elf))
+        .isEqualTo(FindingType.MACHINE_CODE);
+    sdistFiles.put("tool/a.so", elf);
+    assertThat(classifyChangedFile("tool/a.so", elfWithChangedPadding, elf))
+        .isEqualTo(FindingType.MACHINE_CODE);
   }
 
   @Test
-  void lineEnds() throws IOException {
-    assertThat(changed("tool/a.py", "a\r\nb\r\n", "a\nb\n")).isEqualTo(FindingType.LINE_ENDS);
-    assertThat(changed("tool/a.py", "#\r" + CODE, "#" + CODE)).isEqualTo(FindingType.CHANGED_FILE);
+  void toleratesCrlfButFlagsLoneCarriageReturn() throws IOException {
+    assertThat(classifyChangedFile("tool/a.py", "a\r\nb\r\n", "a\nb\n"))
+        .isEqualTo(FindingType.LINE_ENDS);
+    assertThat(classifyChangedFile("tool/a.py", "#\r" + INJECTED_CODE, "#" + INJECTED_CODE))
+        .isEqualTo(FindingType.CHANGED_FILE);
   }
 
   @Test
-  void uvReadsTheModeOfAnySystem() {
+  void readsExecutableBitRegardlessOfZipCreatorSystem() {
     for (int system : List.of(0, 3, 19)) {
       assertThat(
               new ZipMember(

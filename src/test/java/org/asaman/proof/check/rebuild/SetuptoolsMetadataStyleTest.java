@@ -19,14 +19,15 @@ final class SetuptoolsMetadataStyleTest {
     "bdist_wheel, 0.37.1, Name: a||Platform: UNKNOWN|, none",
     "hatchling, 1.0, Platform: UNKNOWN, none"
   })
-  void pointsToTheUnnamedTool(String name, String version, String lines, String pin) {
+  void infersBuildToolVersionFromMetadataFormatting(
+      String generatorName, String version, String metadataLines, String expectedRequirement) {
     assertThat(
-            SetuptoolsMetadataStyle.of(
-                    new BuildBackendNameAndVersion(name, version),
-                    lines.replace('|', '\n'),
+            SetuptoolsMetadataStyle.detect(
+                    new BuildBackendNameAndVersion(generatorName, version),
+                    metadataLines.replace('|', '\n'),
                     Set.of("a-1.dist-info/LICENSE"))
-                .map(style -> style.pin)
+                .map(style -> style.toolRequirement)
                 .orElse("none"))
-        .isEqualTo(pin);
+        .isEqualTo(expectedRequirement);
   }
 }

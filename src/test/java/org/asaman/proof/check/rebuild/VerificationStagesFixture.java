@@ -37,12 +37,13 @@ public final class VerificationStagesFixture {
 
   private VerificationStagesFixture() {}
 
-  public static Path zip(Path folder, String top, Map<String, String> files) throws IOException {
-    Path path = Files.createTempFile(folder, "", ".zip");
+  public static Path writeZip(Path directory, String pathPrefix, Map<String, String> files)
+      throws IOException {
+    Path path = Files.createTempFile(directory, "", ".zip");
     try (ZipOutputStream out =
         new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(path)))) {
       for (Map.Entry<String, String> file : files.entrySet()) {
-        out.putNextEntry(new ZipEntry(top + file.getKey()));
+        out.putNextEntry(new ZipEntry(pathPrefix + file.getKey()));
         out.write(file.getValue().getBytes(ISO_8859_1));
       }
     }
@@ -53,54 +54,60 @@ public final class VerificationStagesFixture {
     return SdistFileTree.read(sdist.getFileName().toString(), sdist, store);
   }
 
-  public static List<VerificationFinding> quick(
+  public static List<VerificationFinding> runQuickCheck(
       DiskCacheStore store, Path sdist, WheelName name, Path wheel) {
     try (SdistFileTree source = sdist(store, sdist);
         WheelFileTree files = new WheelFileTree(name.fileName(), wheel)) {
       return WheelToSdistComparer.compare(
-              name, files, StaticallyAnalyzedProject.read(source, RELEASE))
+              name, files, StaticallyAnalyzedProject.analyze(source, RELEASE))
           .findings();
     }
   }
 
-  public static List<VerificationFinding> rebuild(
-      DiskCacheStore store, Path sdist, WheelName name, Path wheel, Path built) {
+  public static List<VerificationFinding> compareWithRebuiltWheel(
+      DiskCacheStore store, Path sdist, WheelName name, Path wheel, Path rebuiltWheel) {
     try (SdistFileTree source = sdist(store, sdist);
-        WheelFileTree left = new WheelFileTree("published", wheel);
-        WheelFileTree right = new WheelFileTree("rebuilt", built)) {
+        WheelFileTree publishedFiles = new WheelFileTree("published", wheel);
+        WheelFileTree rebuiltFiles = new WheelFileTree("rebuilt", rebuiltWheel)) {
       PublishedAndRebuiltWheels pair =
           new PublishedAndRebuiltWheels(
               name,
-              left,
-              right,
+              publishedFiles,
+              rebuiltFiles,
               new SdistPathsByHash(Map.of()),
-              () -> StaticallyAnalyzedProject.read(source, RELEASE));
-      return RebuildFindingFactory.of(
-              pair, WheelArchiveProperties.of(wheel), WheelArchiveProperties.of(built), List.of())
+              () -> StaticallyAnalyzedProject.analyze(source, RELEASE));
+      return RebuildFindingFactory.createFindings(
+              pair,
+              WheelArchiveProperties.read(wheel),
+              WheelArchiveProperties.read(rebuiltWheel),
+              List.of())
           .stream()
-          .filter(finding -> finding.isNote() || finding.differs())
+          .filter(finding -> finding.isNote() || finding.isMismatch())
           .toList();
     }
   }
 
   /// @param repository has one commit
-  public static List<VerificationFinding> repository(
+  public static List<VerificationFinding> compareWithCommit(
       DiskCacheStore store, Path repository, Path sdist, Path wheel) throws Exception {
-    try (CachedGitClone copy =
+    try (CachedGitClone clone =
             new GitCloneCache(
                     store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
                 .open(GitRemote.fromUser(repository.toString()));
         ReleaseFilesWithGitBlobIds files =
             ReleaseFilesWithGitBlobIds.read(sdist.getFileName().toString(), sdist, store);
-        WheelFileTree installed = new WheelFileTree("wheel", wheel)) {
-      List<GitRefs.Ref> branches = copy.refs().branches();
-      copy.fetchHistory(branches);
+        WheelFileTree wheelFiles = new WheelFileTree("wheel", wheel)) {
+      List<GitRefs.Ref> branches = clone.refs().branches();
+      clone.fetchHistory(branches);
       GitCommitTree tree =
-          copy.openTree(
-              copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
-      ReleaseToCommitComparer.Outcome outcome =
+          clone.openTree(
+              clone.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
+      ReleaseToCommitComparer.ComparisonResult outcome =
           ReleaseToCommitComparerFixture.compare(RELEASE, files, tree, "");
-      return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
+      return Stream.of(
+              outcome.findings(),
+              outcome.uncheckedFindings(),
+              outcome.strayFileDetector().findInstalledStrayFiles(wheelFiles))
           .flatMap(List::stream)
           .toList();
     }

@@ -28,10 +28,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.ReleaseToCommitComparerFixture;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.ClaimedBy;
-import org.asaman.proof.model.GitRepositoryCheckResult.Obstacle;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
-import org.asaman.proof.model.GitRepositoryCheckResult.Source;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.model.GitRepositoryCheckResult.Status;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.testing.FakeIndex;
@@ -45,31 +45,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GitRepositoryCheckTest {
-  private static final String REPO = "o/demo";
-  private static final String URL = "https://github.com/o/demo";
-  private static final String CLEAN = "value = 1\n";
-  private static final String MARKED = CLEAN + "print('marker')\n";
-  @TempDir Path folder;
-  private FakeGitServer host;
+  private static final String REPOSITORY_NAME = "o/demo";
+  private static final String REPOSITORY_URL = "https://github.com/o/demo";
+  private static final String ORIGINAL_CODE = "value = 1\n";
+  private static final String TAMPERED_CODE = ORIGINAL_CODE + "print('marker')\n";
+  @TempDir Path tempDir;
+  private FakeGitServer gitServer;
   private DiskCacheStore store;
   private final List<ProgressEvent> events = new ArrayList<>();
-  private final FakeIndex served = new FakeIndex();
+  private final FakeIndex fakeIndex = new FakeIndex();
   private GitRepositoryConfig config = GitRepositoryConfig.NONE;
 
   @BeforeEach
-  void start() throws Exception {
-    host = new FakeGitServer(folder);
-    store = DiskCacheStore.open(folder.resolve("cache"));
+  void setUp() throws Exception {
+    gitServer = new FakeGitServer(tempDir);
+    store = DiskCacheStore.open(tempDir.resolve("cache"));
   }
 
   @AfterEach
-  void stop() {
-    host.close();
+  void tearDown() {
+    gitServer.close();
     store.close();
-    served.close();
+    fakeIndex.close();
   }
 
-  private static Map<String, String> project(String prefix, String code) {
+  private static Map<String, String> createProjectFiles(String prefix, String code) {
     return Map.of(
         prefix + "pyproject.toml",
         "[project]\nname = 'demo'\ndynamic = ['version']\n",
@@ -80,190 +80,204 @@ class GitRepositoryCheckTest {
   }
 
   private String commit(String code) throws Exception {
-    return host.commit(REPO, project("", code));
+    return gitServer.commit(REPOSITORY_NAME, createProjectFiles("", code));
   }
 
-  private void git(String words) throws Exception {
-    host.git(REPO, words.split(" ", -1));
+  private void runGit(String arguments) throws Exception {
+    gitServer.git(REPOSITORY_NAME, arguments.split(" ", -1));
   }
 
   private void publish(String version, String url, String code) throws Exception {
     publish(version, "Project-URL: Source, " + url, code, Map.of());
   }
 
-  private void publish(String version, String metadata, String code, Map<String, Object> listed)
+  private void publish(
+      String version, String metadata, String code, Map<String, Object> indexAttributes)
       throws Exception {
     SdistBuilder sdist =
         new SdistBuilder("demo", version)
             .file(
                 "PKG-INFO",
                 "Metadata-Version: 2.1\nName: demo\nVersion: " + version + "\n" + metadata + "\n");
-    project("", code).forEach(sdist::file);
-    served.add(
-        "demo", "demo-" + version + ".tar.gz", Files.readAllBytes(sdist.write(folder)), listed);
+    createProjectFiles("", code).forEach(sdist::file);
+    fakeIndex.add(
+        "demo",
+        "demo-" + version + ".tar.gz",
+        Files.readAllBytes(sdist.write(tempDir)),
+        indexAttributes);
   }
 
   private GitRepositoryCheckResult check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(served.index()), Map.of());
+            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(fakeIndex.index()), Map.of());
     DistributionFile file =
         index.findProject(release.name()).orElseThrow().files().stream()
-            .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
+            .filter(candidate -> candidate.filename().equals("demo-" + version + ".tar.gz"))
             .findFirst()
             .orElseThrow();
-    return new GitRepositoryCheck(store, index, config, host.createEnvironment(""), events::add)
+    return new GitRepositoryCheck(
+            store, index, config, gitServer.createEnvironment(""), events::add)
         .check(
             release,
             file,
-            folder.resolve(file.filename()),
+            tempDir.resolve(file.filename()),
             ReleaseToCommitComparerFixture::compare);
   }
 
-  private Source verified(String version) throws Exception {
+  private SourceRevision assertVerified(String version) throws Exception {
     GitRepositoryCheckResult outcome = check(version);
     assertThat(outcome.status()).as(outcome.toString()).isEqualTo(Status.VERIFIED);
     return outcome.source().orElseThrow();
   }
 
-  private GitRepositoryCheckResult fails(String version, Status status, Reason... reasons)
-      throws Exception {
+  private GitRepositoryCheckResult assertStatus(
+      String version, Status status, ProblemReason... reasons) throws Exception {
     GitRepositoryCheckResult outcome = check(version);
     assertThat(outcome.status()).as(outcome.toString()).isEqualTo(status);
-    assertThat(outcome.obstacles()).extracting(Obstacle::reason).containsExactly(reasons);
+    assertThat(outcome.problems()).extracting(RepositoryProblem::reason).containsExactly(reasons);
     return outcome;
   }
 
   @Test
-  void namesTheCommitAndReportsItsTagOnceMoved() throws Exception {
-    String commit = commit(CLEAN);
-    git("tag -am release v1.0");
-    String later = commit(CLEAN);
-    publish("1.0", URL, CLEAN);
-    assertThat(verified("1.0"))
+  void reportsTagThatMovedAfterVerification() throws Exception {
+    String commit = commit(ORIGINAL_CODE);
+    runGit("tag -am release v1.0");
+    String laterCommit = commit(ORIGINAL_CODE);
+    publish("1.0", REPOSITORY_URL, ORIGINAL_CODE);
+    assertThat(assertVerified("1.0"))
         .isEqualTo(
-            new Source(
-                URL,
-                ClaimedBy.METADATA,
+            new SourceRevision(
+                REPOSITORY_URL,
+                RepositoryUrlSource.METADATA,
                 Optional.of(commit),
                 Optional.of("v1.0"),
                 Optional.of("main"),
                 ""));
-    git("tag -f v1.0");
+    runGit("tag -f v1.0");
     for (int run = 0; run < 2; run++) {
-      assertThat(fails("1.0", Status.DIFFERS, Reason.TAG_MOVED).obstacles().getFirst().detail())
-          .contains(commit, later);
-    }
-  }
-
-  @Test
-  void aReleaseWithoutATagNeedsACommitOnABranch() throws Exception {
-    String commit = commit(CLEAN);
-    commit("value = 2\n");
-    publish("1.0", URL, CLEAN);
-    publish("1.1", URL, MARKED);
-    assertThat(verified("1.0").commit()).contains(commit);
-    git("checkout --detach");
-    commit(MARKED);
-    git("update-ref refs/pull/1/head HEAD");
-    assertThat(fails("1.1", Status.DIFFERS, Reason.NO_COMMIT).findings())
-        .extracting(VerificationFinding::member)
-        .containsExactly("module.py");
-    git("branch stable");
-    assertThat(verified("1.1").branch()).contains("stable");
-  }
-
-  @Test
-  void aCleanTagYieldsOnlyToALaterCommitOfTheMainBranch() throws Exception {
-    commit(MARKED);
-    commit(CLEAN);
-    git("tag 1.0");
-    git("checkout -b side");
-    String later = commit(MARKED);
-    git("tag other-1.0");
-    publish("1.0", URL, MARKED);
-    assertThat(fails("1.0", Status.DIFFERS).findings())
-        .extracting(VerificationFinding::member)
-        .containsExactly("module.py");
-    git("branch -f main");
-    assertThat(verified("1.0").commit()).contains(later);
-  }
-
-  @Test
-  void aTagCountsOnlyWhileABranchHasItsTree() throws Exception {
-    commit(CLEAN);
-    git("checkout --detach");
-    commit(MARKED);
-    git("tag 1.0");
-    publish("1.0", URL, MARKED);
-    fails("1.0", Status.DIFFERS, Reason.NOT_ON_BRANCH);
-    git("commit --amend -m squashed");
-    git("branch stable");
-    assertThat(verified("1.0").branch()).contains("stable");
-    git("branch -D stable");
-    fails("1.0", Status.DIFFERS, Reason.NOT_ON_BRANCH);
-  }
-
-  @Test
-  void findsTheTagAndFolderInAMonorepo() throws Exception {
-    host.commit(REPO, project("libs/core/", "core = 1\n"));
-    git("tag 1.0");
-    host.commit(REPO, project("libs/demo/", CLEAN));
-    git("tag demo/v1.0");
-    String untagged = host.commit(REPO, project("libs/demo/", MARKED));
-    publish("1.0", URL, CLEAN);
-    publish("1.1", URL, MARKED);
-    assertThat(verified("1.0"))
-        .returns("libs/demo", Source::folder)
-        .returns(Optional.of("demo/v1.0"), Source::tag);
-    assertThat(verified("1.1"))
-        .returns("libs/demo", Source::folder)
-        .returns(Optional.of(untagged), Source::commit);
-  }
-
-  @Test
-  void anotherRepositoryFailsUnlessTheOldNameLeadsToIt() throws Exception {
-    commit(CLEAN);
-    git("clone -q . ../fork");
-    host.commit("o/fork", project("", MARKED));
-    publish("1.0", URL, CLEAN);
-    for (String version : List.of("1.1", "1.2")) {
-      host.git("o/fork", "tag", version);
-      publish(version, "https://github.com/o/fork", MARKED);
       assertThat(
-              fails(version, Status.DIFFERS, Reason.OTHER_REPOSITORY)
-                  .obstacles()
+              assertStatus("1.0", Status.DIFFERS, ProblemReason.TAG_MOVED)
+                  .problems()
                   .getFirst()
                   .detail())
-          .isEqualTo("1.0 names " + URL);
+          .contains(commit, laterCommit);
     }
-    host.redirects.put("/o/demo", "/o/gone");
-    fails("1.2", Status.UNKNOWN, Reason.UNREACHABLE);
-    host.redirects.put("/o/demo", "/o/fork");
-    assertThat(verified("1.2").repository()).endsWith("/o/fork");
   }
 
   @Test
-  void manyUploadsInARowDoNotConfirmAnotherRepository() throws Exception {
-    commit(CLEAN);
-    host.commit("o/fork", project("", MARKED));
-    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+  void requiresUntaggedReleaseToMatchCommitOnBranch() throws Exception {
+    String commit = commit(ORIGINAL_CODE);
+    commit("value = 2\n");
+    publish("1.0", REPOSITORY_URL, ORIGINAL_CODE);
+    publish("1.1", REPOSITORY_URL, TAMPERED_CODE);
+    assertThat(assertVerified("1.0").commit()).contains(commit);
+    runGit("checkout --detach");
+    commit(TAMPERED_CODE);
+    runGit("update-ref refs/pull/1/head HEAD");
+    assertThat(assertStatus("1.1", Status.DIFFERS, ProblemReason.NO_COMMIT).findings())
+        .extracting(VerificationFinding::path)
+        .containsExactly("module.py");
+    runGit("branch stable");
+    assertThat(assertVerified("1.1").branch()).contains("stable");
+  }
+
+  @Test
+  void acceptsCommitAfterReleaseTagOnlyOnMainBranch() throws Exception {
+    commit(TAMPERED_CODE);
+    commit(ORIGINAL_CODE);
+    runGit("tag 1.0");
+    runGit("checkout -b side");
+    String laterCommit = commit(TAMPERED_CODE);
+    runGit("tag other-1.0");
+    publish("1.0", REPOSITORY_URL, TAMPERED_CODE);
+    assertThat(assertStatus("1.0", Status.DIFFERS).findings())
+        .extracting(VerificationFinding::path)
+        .containsExactly("module.py");
+    runGit("branch -f main");
+    assertThat(assertVerified("1.0").commit()).contains(laterCommit);
+  }
+
+  @Test
+  void rejectsTagWhoseContentIsOnNoBranch() throws Exception {
+    commit(ORIGINAL_CODE);
+    runGit("checkout --detach");
+    commit(TAMPERED_CODE);
+    runGit("tag 1.0");
+    publish("1.0", REPOSITORY_URL, TAMPERED_CODE);
+    assertStatus("1.0", Status.DIFFERS, ProblemReason.NOT_ON_BRANCH);
+    runGit("commit --amend -m squashed");
+    runGit("branch stable");
+    assertThat(assertVerified("1.0").branch()).contains("stable");
+    runGit("branch -D stable");
+    assertStatus("1.0", Status.DIFFERS, ProblemReason.NOT_ON_BRANCH);
+  }
+
+  @Test
+  void findsTagAndProjectDirectoryInMonorepo() throws Exception {
+    gitServer.commit(REPOSITORY_NAME, createProjectFiles("libs/core/", "core = 1\n"));
+    runGit("tag 1.0");
+    gitServer.commit(REPOSITORY_NAME, createProjectFiles("libs/demo/", ORIGINAL_CODE));
+    runGit("tag demo/v1.0");
+    String untaggedCommit =
+        gitServer.commit(REPOSITORY_NAME, createProjectFiles("libs/demo/", TAMPERED_CODE));
+    publish("1.0", REPOSITORY_URL, ORIGINAL_CODE);
+    publish("1.1", REPOSITORY_URL, TAMPERED_CODE);
+    assertThat(assertVerified("1.0"))
+        .returns("libs/demo", SourceRevision::subdirectory)
+        .returns(Optional.of("demo/v1.0"), SourceRevision::tag);
+    assertThat(assertVerified("1.1"))
+        .returns("libs/demo", SourceRevision::subdirectory)
+        .returns(Optional.of(untaggedCommit), SourceRevision::commit);
+  }
+
+  @Test
+  void rejectsChangedRepositoryUrlUnlessOldUrlRedirects() throws Exception {
+    commit(ORIGINAL_CODE);
+    runGit("clone -q . ../fork");
+    gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
+    publish("1.0", REPOSITORY_URL, ORIGINAL_CODE);
+    for (String version : List.of("1.1", "1.2")) {
+      gitServer.git("o/fork", "tag", version);
+      publish(version, "https://github.com/o/fork", TAMPERED_CODE);
+      assertThat(
+              assertStatus(version, Status.DIFFERS, ProblemReason.OTHER_REPOSITORY)
+                  .problems()
+                  .getFirst()
+                  .detail())
+          .isEqualTo("1.0 names " + REPOSITORY_URL);
+    }
+    gitServer.redirects.put("/o/demo", "/o/gone");
+    assertStatus("1.2", Status.UNKNOWN, ProblemReason.UNREACHABLE);
+    gitServer.redirects.put("/o/demo", "/o/fork");
+    assertThat(assertVerified("1.2").repositoryUrl()).endsWith("/o/fork");
+  }
+
+  @Test
+  void rejectsChangedRepositoryUrlDespiteManyRecentReleases() throws Exception {
+    commit(ORIGINAL_CODE);
+    gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
+    publish(
+        "1.0",
+        "Home-page: " + REPOSITORY_URL,
+        ORIGINAL_CODE,
+        Map.of("upload-time", "2024-01-01T00:00:00Z"));
     for (int day = 1; day <= 8; day++) {
       publish(
           "1." + day,
           "Home-page: https://github.com/o/fork",
-          MARKED,
+          TAMPERED_CODE,
           Map.of("upload-time", "2024-06-0" + day + "T00:00:00Z"));
     }
-    fails("1.8", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+    assertStatus("1.8", Status.DIFFERS, ProblemReason.OTHER_REPOSITORY);
   }
 
   @Test
-  void prefersSettingsToTheAttestationAndThatToMetadata() throws Exception {
-    commit(CLEAN);
-    git("tag 1.0");
-    served.page(
+  void takesRepositoryUrlFromSettingsThenAttestationThenMetadata() throws Exception {
+    commit(ORIGINAL_CODE);
+    runGit("tag 1.0");
+    fakeIndex.page(
         "/attested",
         "application/json",
 """
@@ -272,42 +286,42 @@ class GitRepositoryCheckTest {
     publish(
         "1.0",
         "Home-page: https://github.com/o/other",
-        CLEAN,
-        Map.of("provenance", served.url("/attested").toString()));
-    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
-    host.commit("o/other", project("", MARKED));
-    git("tag 1.1");
+        ORIGINAL_CODE,
+        Map.of("provenance", fakeIndex.url("/attested").toString()));
+    assertThat(assertVerified("1.0").urlSource()).isEqualTo(RepositoryUrlSource.ATTESTATION);
+    gitServer.commit("o/other", createProjectFiles("", TAMPERED_CODE));
+    runGit("tag 1.1");
     publish(
         "1.1",
         "Home-page: https://github.com/o/other",
-        MARKED,
-        Map.of("provenance", served.url("/attested").toString()));
-    assertThat(fails("1.1", Status.DIFFERS).source().orElseThrow().claimedBy())
-        .isEqualTo(ClaimedBy.ATTESTATION);
+        TAMPERED_CODE,
+        Map.of("provenance", fakeIndex.url("/attested").toString()));
+    assertThat(assertStatus("1.1", Status.DIFFERS).source().orElseThrow().urlSource())
+        .isEqualTo(RepositoryUrlSource.ATTESTATION);
     config =
         new GitRepositoryConfig(
-            Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
-    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.SETTINGS);
+            Map.of(ProjectName.of("demo"), tempDir.resolve(REPOSITORY_NAME).toString()), List.of());
+    assertThat(assertVerified("1.0").urlSource()).isEqualTo(RepositoryUrlSource.SETTINGS);
   }
 
   private void publishAttested() throws Exception {
-    commit(CLEAN);
+    commit(ORIGINAL_CODE);
     publish(
         "1.0",
-        "Home-page: " + URL,
-        CLEAN,
-        Map.of("provenance", served.url("/attested").toString()));
+        "Home-page: " + REPOSITORY_URL,
+        ORIGINAL_CODE,
+        Map.of("provenance", fakeIndex.url("/attested").toString()));
   }
 
   private String publishedHash() throws Exception {
-    return Digest.ofFile(folder.resolve("demo-1.0.tar.gz")).hash();
+    return Digest.ofFile(tempDir.resolve("demo-1.0.tar.gz")).hash();
   }
 
   private void attest(String repository, String name, String hash) {
     String statement =
         "{\"subject\": [{\"name\": \"%s\", \"digest\": {\"sha256\": \"%s\"}}]}"
             .formatted(name, hash);
-    served.page(
+    fakeIndex.page(
         "/attested",
         "application/json",
         """
@@ -317,45 +331,45 @@ class GitRepositoryCheckTest {
             .formatted(repository, Base64.getEncoder().encodeToString(statement.getBytes(UTF_8))));
   }
 
-  private void fallsBack(String why) throws Exception {
+  private void assertFallsBackToMetadata(String expectedReason) throws Exception {
     events.clear();
-    GitRepositoryCheckResult outcome = fails("1.0", Status.VERIFIED);
-    assertThat(outcome.source().orElseThrow().claimedBy()).isEqualTo(ClaimedBy.METADATA);
-    assertThat(outcome.remarks()).anyMatch(remark -> remark.contains(why));
-    assertThat(events).singleElement().asString().contains(why);
+    GitRepositoryCheckResult outcome = assertStatus("1.0", Status.VERIFIED);
+    assertThat(outcome.source().orElseThrow().urlSource()).isEqualTo(RepositoryUrlSource.METADATA);
+    assertThat(outcome.remarks()).anyMatch(remark -> remark.contains(expectedReason));
+    assertThat(events).singleElement().asString().contains(expectedReason);
   }
 
   @Test
-  void leavesAnAttestedRepositoryOnlyIfItLacksTheProject() throws Exception {
+  void usesMetadataUrlOnlyIfAttestedRepositoryLacksProject() throws Exception {
     publishAttested();
     attest("o/jobs", "demo-1.0.tar.gz", publishedHash());
-    fails("1.0", Status.UNKNOWN, Reason.UNREACHABLE);
-    host.commit("o/jobs", Map.of("release.yml", ""));
-    fallsBack("o/jobs does not hold the project");
-    host.commit("o/jobs", Map.of("pyproject.toml", "[project]\nname = 'jobs'\n"));
-    fallsBack("o/jobs does not hold the project");
-    host.commit("o/jobs", Map.of("setup.py", "setup(name=title())"));
+    assertStatus("1.0", Status.UNKNOWN, ProblemReason.UNREACHABLE);
+    gitServer.commit("o/jobs", Map.of("release.yml", ""));
+    assertFallsBackToMetadata("o/jobs does not hold the project");
+    gitServer.commit("o/jobs", Map.of("pyproject.toml", "[project]\nname = 'jobs'\n"));
+    assertFallsBackToMetadata("o/jobs does not hold the project");
+    gitServer.commit("o/jobs", Map.of("setup.py", "setup(name=title())"));
     assertThat(check("1.0").isVerified()).isFalse();
-    host.commit("o/jobs", project("lib/", MARKED));
+    gitServer.commit("o/jobs", createProjectFiles("lib/", TAMPERED_CODE));
     assertThat(check("1.0").status()).isEqualTo(Status.DIFFERS);
   }
 
   @Test
-  void theAttestationOfAWheelCountsForAnSdistWithoutOne() throws Exception {
-    commit(MARKED);
-    publish("1.0", URL, MARKED);
-    host.commit("o/real", project("", CLEAN));
+  void usesWheelAttestationWhenSdistIsNotAttested() throws Exception {
+    commit(TAMPERED_CODE);
+    publish("1.0", REPOSITORY_URL, TAMPERED_CODE);
+    gitServer.commit("o/real", createProjectFiles("", ORIGINAL_CODE));
     String wheel = "demo-1.0-py3-none-any.whl";
-    served.add(
-        "demo", wheel, new byte[1], Map.of("provenance", served.url("/attested").toString()));
+    fakeIndex.add(
+        "demo", wheel, new byte[1], Map.of("provenance", fakeIndex.url("/attested").toString()));
     attest("o/real", wheel, FakeIndex.sha256(new byte[1]));
     assertThat(check("1.0").status()).isEqualTo(Status.DIFFERS);
   }
 
   @Test
-  void aFaultOfTheServerDropsNoAttestation() throws Exception {
+  void failsWhenAttestationDownloadReturnsServerError() throws Exception {
     publishAttested();
-    served.failing(
+    fakeIndex.failing(
         "/attested",
         Collections.nCopies(6, new FakeIndex.Fault.Status(502, Map.of()))
             .toArray(FakeIndex.Fault[]::new));
@@ -363,59 +377,64 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void saysWhyProvenanceCannotBeUsed() throws Exception {
+  void reportsMissingMalformedOrMismatchedAttestation() throws Exception {
     publishAttested();
-    fallsBack("missing or forbidden");
-    served.page("/attested", "text/html", "<html>");
-    fallsBack("malformed");
+    assertFallsBackToMetadata("missing or forbidden");
+    fakeIndex.page("/attested", "text/html", "<html>");
+    assertFallsBackToMetadata("malformed");
 
-    attest(REPO, "demo-1.0.tar.gz", "0".repeat(64));
-    fallsBack("another file");
-    attest(REPO, "Demo-1.0.0.tar.gz", publishedHash());
-    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
+    attest(REPOSITORY_NAME, "demo-1.0.tar.gz", "0".repeat(64));
+    assertFallsBackToMetadata("another file");
+    attest(REPOSITORY_NAME, "Demo-1.0.0.tar.gz", publishedHash());
+    assertThat(assertVerified("1.0").urlSource()).isEqualTo(RepositoryUrlSource.ATTESTATION);
   }
 
   @Test
-  void followsNoFolderNoFundingLinkAndNoDescription() throws Exception {
-    commit(CLEAN);
-    publish("1.0", folder.resolve(REPO).toUri().toString(), CLEAN);
-    publish("1.1", "Project-URL: Funding, " + URL + "\n\nHome-page: " + URL, CLEAN, Map.of());
-    fails("1.0", Status.UNKNOWN, Reason.HOST_NOT_ALLOWED);
-    fails("1.1", Status.UNKNOWN, Reason.NO_REPOSITORY);
-    assertThat(host.requests).isEmpty();
+  void doesNotCloneFileUrlFundingUrlOrUrlInDescription() throws Exception {
+    commit(ORIGINAL_CODE);
+    publish("1.0", tempDir.resolve(REPOSITORY_NAME).toUri().toString(), ORIGINAL_CODE);
+    publish(
+        "1.1",
+        "Project-URL: Funding, " + REPOSITORY_URL + "\n\nHome-page: " + REPOSITORY_URL,
+        ORIGINAL_CODE,
+        Map.of());
+    assertStatus("1.0", Status.UNKNOWN, ProblemReason.HOST_NOT_ALLOWED);
+    assertStatus("1.1", Status.UNKNOWN, ProblemReason.NO_REPOSITORY);
+    assertThat(gitServer.requests).isEmpty();
   }
 
   @Test
-  void takesTheRepositoryThatASettledDescriptionLinksTo() throws Exception {
-    commit(CLEAN);
-    git("tag 1.1");
+  void usesRepositoryUrlFromDescriptionOfOlderRelease() throws Exception {
+    commit(ORIGINAL_CODE);
+    runGit("tag 1.1");
     String description =
-        "Summary: none\n\nBuilt on https://github.com/o/base. See " + URL + "/issues.";
-    publish("1.0", description, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
-    publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-03-01T00:00:00Z"));
+        "Summary: none\n\nBuilt on https://github.com/o/base. See " + REPOSITORY_URL + "/issues.";
+    publish("1.0", description, ORIGINAL_CODE, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+    publish("1.1", "Summary: none", ORIGINAL_CODE, Map.of("upload-time", "2024-03-01T00:00:00Z"));
     publish(
         "1.2",
         description + " https://github.com/marker/demo",
-        CLEAN,
+        ORIGINAL_CODE,
         Map.of("upload-time", "2024-05-01T00:00:00Z"));
     publish(
         "1.3",
         "Home-page: https://github.com/marker/demo",
-        MARKED,
+        TAMPERED_CODE,
         Map.of("upload-time", "2024-07-01T00:00:00Z"));
-    host.commit("marker/demo", project("", MARKED));
-    assertThat(verified("1.1").claimedBy()).isEqualTo(ClaimedBy.EARLIER_RELEASE);
-    fails("1.3", Status.UNKNOWN, Reason.NEW_REPOSITORY);
+    gitServer.commit("marker/demo", createProjectFiles("", TAMPERED_CODE));
+    assertThat(assertVerified("1.1").urlSource()).isEqualTo(RepositoryUrlSource.EARLIER_RELEASE);
+    assertStatus("1.3", Status.UNKNOWN, ProblemReason.NEW_REPOSITORY);
   }
 
   @Test
-  void forgetsThatAHostWasDown() throws Exception {
-    String commit = commit(CLEAN);
-    publish("1.0", URL, CLEAN);
-    host.status = 503;
-    assertThat(fails("1.0", Status.UNKNOWN, Reason.UNREACHABLE).isTemporary()).isTrue();
-    host.status = 200;
-    assertThat(verified("1.0").commit()).contains(commit);
+  void doesNotCacheGitServerOutage() throws Exception {
+    String commit = commit(ORIGINAL_CODE);
+    publish("1.0", REPOSITORY_URL, ORIGINAL_CODE);
+    gitServer.status = 503;
+    assertThat(assertStatus("1.0", Status.UNKNOWN, ProblemReason.UNREACHABLE).isTransientFailure())
+        .isTrue();
+    gitServer.status = 200;
+    assertThat(assertVerified("1.0").commit()).contains(commit);
   }
 
   @ParameterizedTest
@@ -432,16 +451,17 @@ class GitRepositoryCheckTest {
     "a==1.0, rel_2_1_0,",
     "a==1.0, 1.0rc1,"
   })
-  void recognisesTags(String release, String tag, ReleaseGitTagMatcher.@Nullable Prefix prefix) {
-    assertThat(new ReleaseGitTagMatcher(Release.parse(release)).prefix(tag))
+  void matchesGitTagsToReleaseVersions(
+      String release, String tag, ReleaseGitTagMatcher.@Nullable TagPrefixKind prefix) {
+    assertThat(new ReleaseGitTagMatcher(Release.parse(release)).classifyPrefix(tag))
         .isEqualTo(Optional.ofNullable(prefix));
   }
 
   @Test
-  void ignoresATagWithAnInvisibleCharacter() {
-    ReleaseGitTagMatcher tags = new ReleaseGitTagMatcher(Release.parse("demo==1.0"));
+  void ignoresGitTagWithInvisibleCharacter() {
+    ReleaseGitTagMatcher tagMatcher = new ReleaseGitTagMatcher(Release.parse("demo==1.0"));
     assertThat(List.of("1.0\u2003", "\u200b1.0", "v\u00a01.0"))
-        .allMatch(tag -> tags.prefix(tag).isEmpty());
+        .allMatch(tag -> tagMatcher.classifyPrefix(tag).isEmpty());
   }
 
   @ParameterizedTest
@@ -449,80 +469,88 @@ class GitRepositoryCheckTest {
     "'Project-URL: Source, https://git.example/o/demo', DIFFERS",
     "Summary: no link, UNKNOWN"
   })
-  void aTakeoverCannotSupplyTheFirstUsableRepository(String earlier, Status status)
+  void distrustsRepositoryUrlThatOnlyRecentReleasesDeclare(String earlierMetadata, Status status)
       throws Exception {
-    commit(MARKED);
-    publish("1.0", earlier, CLEAN, Map.of());
+    commit(TAMPERED_CODE);
+    publish("1.0", earlierMetadata, ORIGINAL_CODE, Map.of());
     for (String version : List.of("1.1", "1.2")) {
-      publish(version, URL, MARKED);
+      publish(version, REPOSITORY_URL, TAMPERED_CODE);
       assertThat(check(version).status()).isEqualTo(status);
     }
   }
 
   @Test
-  void uploadsCannotPushOutTheWitnessOfAYoungProject() throws Exception {
-    commit(CLEAN);
-    host.commit("o/fork", project("", MARKED));
+  void detectsRepositoryChangeSinceFirstReleaseOfNewProject() throws Exception {
+    commit(ORIGINAL_CODE);
+    gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     for (int day = 1; day <= 8; day++) {
       publish(
           "1." + day,
-          "Home-page: " + (day == 1 ? URL : "https://github.com/o/fork"),
-          MARKED,
+          "Home-page: " + (day == 1 ? REPOSITORY_URL : "https://github.com/o/fork"),
+          TAMPERED_CODE,
           Map.of("upload-time", "2024-06-0" + day + "T00:00:00Z"));
     }
-    fails("1.8", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+    assertStatus("1.8", Status.DIFFERS, ProblemReason.OTHER_REPOSITORY);
   }
 
   @Test
-  void aNewWheelDoesNotSpeakForAnOldRelease() throws Exception {
-    commit(CLEAN);
-    host.commit("o/fork", project("", MARKED));
-    String fork = "Home-page: https://github.com/o/fork";
-    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+  void ignoresRepositoryUrlInWheelAddedLaterToOldRelease() throws Exception {
+    commit(ORIGINAL_CODE);
+    gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
+    String forkMetadata = "Home-page: https://github.com/o/fork";
+    publish(
+        "1.0",
+        "Home-page: " + REPOSITORY_URL,
+        ORIGINAL_CODE,
+        Map.of("upload-time", "2024-01-01T00:00:00Z"));
     ByteArrayOutputStream wheel = new ByteArrayOutputStream();
     try (ZipOutputStream zip = new ZipOutputStream(wheel)) {
       zip.putNextEntry(new ZipEntry("demo-1.0.dist-info/METADATA"));
-      zip.write(fork.getBytes(UTF_8));
+      zip.write(forkMetadata.getBytes(UTF_8));
     }
-    served.add(
+    fakeIndex.add(
         "demo",
         "demo-1.0-py3-none-any.whl",
         wheel.toByteArray(),
         Map.of("upload-time", "2024-06-01T00:00:00Z"));
-    publish("1.1", fork, MARKED, Map.of("upload-time", "2024-06-02T00:00:00Z"));
-    fails("1.1", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+    publish("1.1", forkMetadata, TAMPERED_CODE, Map.of("upload-time", "2024-06-02T00:00:00Z"));
+    assertStatus("1.1", Status.DIFFERS, ProblemReason.OTHER_REPOSITORY);
   }
 
   @Test
-  void aReleaseWithoutATagCannotGoBackBehindAnEarlierRelease() throws Exception {
-    commit(MARKED);
-    commit(CLEAN);
-    git("tag v1.0");
-    publish("0.9", URL, MARKED);
-    publish("1.1", URL, MARKED);
-    publish("1.2", URL, CLEAN);
-    verified("0.9");
-    assertThat(fails("1.1", Status.DIFFERS, Reason.NO_COMMIT).findings())
-        .extracting(VerificationFinding::member)
+  void rejectsUntaggedReleaseMatchingCommitBeforePreviousTag() throws Exception {
+    commit(TAMPERED_CODE);
+    commit(ORIGINAL_CODE);
+    runGit("tag v1.0");
+    publish("0.9", REPOSITORY_URL, TAMPERED_CODE);
+    publish("1.1", REPOSITORY_URL, TAMPERED_CODE);
+    publish("1.2", REPOSITORY_URL, ORIGINAL_CODE);
+    assertVerified("0.9");
+    assertThat(assertStatus("1.1", Status.DIFFERS, ProblemReason.NO_COMMIT).findings())
+        .extracting(VerificationFinding::path)
         .containsExactly("module.py");
-    verified("1.2");
+    assertVerified("1.2");
   }
 
   @Test
-  void onlyASettledReleaseSpeaksForOneThatNamesNoRepository() throws Exception {
-    commit(CLEAN);
-    git("tag 1.1");
-    git("tag 1.2");
-    git("tag 1.3");
-    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
-    publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-01-02T00:00:00Z"));
-    publish("1.2", "Summary: none", CLEAN, Map.of("upload-time", "2024-06-01T00:00:00Z"));
-    publish("1.3", "Summary: none", MARKED, Map.of("upload-time", "2024-07-01T00:00:00Z"));
+  void inheritsRepositoryUrlOnlyFromReleaseAtLeast30DaysOlder() throws Exception {
+    commit(ORIGINAL_CODE);
+    runGit("tag 1.1");
+    runGit("tag 1.2");
+    runGit("tag 1.3");
+    publish(
+        "1.0",
+        "Home-page: " + REPOSITORY_URL,
+        ORIGINAL_CODE,
+        Map.of("upload-time", "2024-01-01T00:00:00Z"));
+    publish("1.1", "Summary: none", ORIGINAL_CODE, Map.of("upload-time", "2024-01-02T00:00:00Z"));
+    publish("1.2", "Summary: none", ORIGINAL_CODE, Map.of("upload-time", "2024-06-01T00:00:00Z"));
+    publish("1.3", "Summary: none", TAMPERED_CODE, Map.of("upload-time", "2024-07-01T00:00:00Z"));
 
-    fails("1.1", Status.UNKNOWN, Reason.NO_REPOSITORY);
-    assertThat(verified("1.2").claimedBy()).isEqualTo(ClaimedBy.EARLIER_RELEASE);
-    assertThat(fails("1.3", Status.DIFFERS).findings())
-        .extracting(VerificationFinding::member)
+    assertStatus("1.1", Status.UNKNOWN, ProblemReason.NO_REPOSITORY);
+    assertThat(assertVerified("1.2").urlSource()).isEqualTo(RepositoryUrlSource.EARLIER_RELEASE);
+    assertThat(assertStatus("1.3", Status.DIFFERS).findings())
+        .extracting(VerificationFinding::path)
         .containsExactly("module.py");
   }
 }

@@ -29,8 +29,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.VerificationStagesFixture;
 import org.asaman.proof.check.source.ReleaseToCommitComparerFixture;
 import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.Obstacle;
-import org.asaman.proof.model.GitRepositoryCheckResult.Reason;
+import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.model.GitRepositoryCheckResult.Status;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.FileContentClassifier;
@@ -43,276 +43,286 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What git, a backend or a release job does to a commit passes. A marker behind it does not.
 class ReleaseWorkflowFileChangesTest {
-  private static final String MARKER = "print('marker')\n";
-  private static final String INIT = "demo/__init__.py";
-  private static final String PYPROJECT = "pyproject.toml";
-  private static final String PROJECT =
+  private static final String INJECTED_CODE = "print('marker')\n";
+  private static final String INIT_PATH = "demo/__init__.py";
+  private static final String PYPROJECT_PATH = "pyproject.toml";
+  private static final String PYPROJECT_CONTENT =
       "[build-system]\nrequires = ['hatchling']\nbuild-backend = 'hatchling.build'\n[project]\nname = 'demo'\nversion = '1.0'\n";
 
-  @TempDir Path folder;
-  private final Map<String, String> commit =
-      new TreeMap<>(Map.of(PYPROJECT, PROJECT, INIT, "a = 1\n"));
-  private final Map<String, String> sdist = new TreeMap<>(commit);
-  private final FakeIndex served = new FakeIndex();
-  private Map<String, Object> listed = Map.of();
+  @TempDir Path tempDir;
+  private final Map<String, String> commitFiles =
+      new TreeMap<>(Map.of(PYPROJECT_PATH, PYPROJECT_CONTENT, INIT_PATH, "a = 1\n"));
+  private final Map<String, String> sdistFiles = new TreeMap<>(commitFiles);
+  private final FakeIndex attestationServer = new FakeIndex();
+  private Map<String, Object> indexAttributes = Map.of();
   private Path repository;
   private DiskCacheStore store;
 
   @BeforeEach
-  void open() throws IOException {
-    repository = Files.createDirectories(folder.resolve("o/demo"));
-    store = DiskCacheStore.open(folder.resolve("cache"));
+  void setUp() throws IOException {
+    repository = Files.createDirectories(tempDir.resolve("o/demo"));
+    store = DiskCacheStore.open(tempDir.resolve("cache"));
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
-    served.close();
+    attestationServer.close();
   }
 
   @Test
-  void takesWhatGitArchiveWrites() throws Exception {
-    commit.put(
+  void acceptsFilesThatGitArchiveConvertsPerGitattributes() throws Exception {
+    commitFiles.put(
         ".gitattributes",
         "[attr]filled export-subst\n*.txt filled\ndemo/drafts export-ignore\n*.sh text eol=crlf\n");
-    commit.put(
+    commitFiles.put(
         "demo/.gitattributes",
         "id.py ident\nplain.txt -export-subst\n\"wide one.rc\" working-tree-encoding=UTF-16LE-BOM\n");
-    commit.put("demo/drafts/a.py", "");
-    commit.put("demo/a.bin", "a\\\n");
-    commit.merge(".gitattributes", "*.bin eol=crlf binary\n", String::concat);
-    commit.put("demo/id.py", "id = '$Id$'\n");
-    commit.put("demo/run.sh", "echo \\\none\n");
-    commit.put("demo/plain.txt", "$Format:%H$\n");
-    commit.put("demo/wide one.rc", "\377\376a\0\n\0");
-    commit.put(
+    commitFiles.put("demo/drafts/a.py", "");
+    commitFiles.put("demo/a.bin", "a\\\n");
+    commitFiles.merge(".gitattributes", "*.bin eol=crlf binary\n", String::concat);
+    commitFiles.put("demo/id.py", "id = '$Id$'\n");
+    commitFiles.put("demo/run.sh", "echo \\\none\n");
+    commitFiles.put("demo/plain.txt", "$Format:%H$\n");
+    commitFiles.put("demo/wide one.rc", "\377\376a\0\n\0");
+    commitFiles.put(
         "demo/made.txt",
         "$Format:%H %h %t %p|%cI %ci %ct %an <%ae> %s%n%d$\nrefs: $Format:%D$\nname: $Format:%(describe:tags=true,match=*[0-9]*)$\n");
-    tag("v1.0");
+    commitAndTag("v1.0");
     GitTestCommands.git(repository, "archive", "-o", "../all.zip", "v1.0");
-    try (ZipFile all = new ZipFile(folder.resolve("o/all.zip").toFile())) {
-      for (var entry : all.stream().filter(one -> !one.isDirectory()).toList()) {
-        sdist.put(
-            entry.getName(), FileContentClassifier.text(all.getInputStream(entry).readAllBytes()));
+    try (ZipFile gitArchive = new ZipFile(tempDir.resolve("o/all.zip").toFile())) {
+      for (var entry : gitArchive.stream().filter(zipEntry -> !zipEntry.isDirectory()).toList()) {
+        sdistFiles.put(
+            entry.getName(),
+            FileContentClassifier.decodeLatin1(gitArchive.getInputStream(entry).readAllBytes()));
       }
     }
-    String made = sdist.get("demo/made.txt");
-    assertThat(made).contains("tag: v1.0").doesNotContain("$Format");
-    verified();
-    for (String changed :
+    String substitutedText = sdistFiles.get("demo/made.txt");
+    assertThat(substitutedText).contains("tag: v1.0").doesNotContain("$Format");
+    assertVerified();
+    for (String tamperedText :
         List.of(
-            made + MARKER,
-            "0000" + made.substring(4),
-            made.replace("state", "marker"),
-            made.replace("refs: ", "refs: '); print('marker"),
-            made.replace("name: v1.0", "name: marker"))) {
-      finds("demo/made.txt", changed);
+            substitutedText + INJECTED_CODE,
+            "0000" + substitutedText.substring(4),
+            substitutedText.replace("state", "marker"),
+            substitutedText.replace("refs: ", "refs: '); print('marker"),
+            substitutedText.replace("name: v1.0", "name: marker"))) {
+      assertFileReported("demo/made.txt", tamperedText);
     }
-    finds("demo/a.bin", "a\\\r\n");
-    finds("demo/made.txt", made.replace("tag: v1.0", "tag: v99.0, tag: v1.0"));
-    finds("demo/plain.txt", made.substring(0, 40) + "\n");
-    finds("demo/id.py", "id = '$Id: '; print('marker'); ' $'\n");
-    finds("demo/run.sh", "echo \\\r\none\n");
-    finds("demo/wide one.rc", "\377\376b\0\n\0");
+    assertFileReported("demo/a.bin", "a\\\r\n");
+    assertFileReported(
+        "demo/made.txt", substitutedText.replace("tag: v1.0", "tag: v99.0, tag: v1.0"));
+    assertFileReported("demo/plain.txt", substitutedText.substring(0, 40) + "\n");
+    assertFileReported("demo/id.py", "id = '$Id: '; print('marker'); ' $'\n");
+    assertFileReported("demo/run.sh", "echo \\\r\none\n");
+    assertFileReported("demo/wide one.rc", "\377\376b\0\n\0");
   }
 
   @Test
-  void takesALargeFileByItsPointer() throws Exception {
-    String data = "\0".repeat(FileTree.MOST_TEXT + 1);
+  void acceptsFileThatMatchesGitLfsPointer() throws Exception {
+    String data = "\0".repeat(FileTree.MAX_CONTENT_BYTES + 1);
     String pointer =
         "version https://example.org/spec/v1\noid sha256:%s\nsize %d\n"
             .formatted(Digest.ofUtf8(data).hash(), data.length());
-    both(".gitattributes", "*.bin filter=lfs\n");
-    both("demo/pointer.txt", pointer);
-    commit.put("demo/a.bin", pointer);
-    sdist.put("demo/a.bin", data);
-    tag("v1.0");
-    verified();
-    finds("demo/a.bin", MARKER + data.substring(MARKER.length()));
-    finds("demo/pointer.txt", data);
+    addToCommitAndSdist(".gitattributes", "*.bin filter=lfs\n");
+    addToCommitAndSdist("demo/pointer.txt", pointer);
+    commitFiles.put("demo/a.bin", pointer);
+    sdistFiles.put("demo/a.bin", data);
+    commitAndTag("v1.0");
+    assertVerified();
+    assertFileReported("demo/a.bin", INJECTED_CODE + data.substring(INJECTED_CODE.length()));
+    assertFileReported("demo/pointer.txt", data);
   }
 
   @Test
-  void takesTheVersionFromTheProjectsOwnTag() throws Exception {
-    String init =
+  void acceptsVersionBumpInSdistThatMatchesGitTag() throws Exception {
+    String initTemplate =
         "__version__ = '%s'  # set by CI\n__version_tuple__ = (%s)\nclass Wire:\n    version = '0.0.0'\nMIN_VERSION = '0.0.0'\n";
-    String lock =
+    String cargoLockTemplate =
         "name = \"demo\"\nversion = \"%s\"\n\nname = \"other\"\nversion = \"0.0.0\"\nsource = \"registry\"\n";
-    commit.putAll(
+    commitFiles.putAll(
         Map.of(
-            PYPROJECT,
-            PROJECT.replace("1.0", "0.0.0"),
-            INIT,
-            init.formatted("0.0.0", "0, 0, 0"),
+            PYPROJECT_PATH,
+            PYPROJECT_CONTENT.replace("1.0", "0.0.0"),
+            INIT_PATH,
+            initTemplate.formatted("0.0.0", "0, 0, 0"),
             "demo/VERSION",
             "dev\n",
             "Cargo.lock",
-            lock.formatted("0.0.0")));
-    sdist.putAll(
+            cargoLockTemplate.formatted("0.0.0")));
+    sdistFiles.putAll(
         Map.of(
             "pyproject.toml.orig",
-            PROJECT,
-            INIT,
-            init.formatted("1.0", "1, 0"),
+            PYPROJECT_CONTENT,
+            INIT_PATH,
+            initTemplate.formatted("1.0", "1, 0"),
             "demo/VERSION",
             "1.0\n",
             "Cargo.lock",
-            lock.formatted("1.0")));
-    both("demo/vendored/__init__.py", "__version__ = '2.31.0'\n");
-    both("demo/schema/VERSION", "7\n");
-    tag("other-1.0");
+            cargoLockTemplate.formatted("1.0")));
+    addToCommitAndSdist("demo/vendored/__init__.py", "__version__ = '2.31.0'\n");
+    addToCommitAndSdist("demo/schema/VERSION", "7\n");
+    commitAndTag("other-1.0");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
     GitTestCommands.git(repository, "tag", "v1.0");
-    verified();
-    for (String changed :
+    assertVerified();
+    for (String tamperedText :
         List.of(
-            init.replace("  # set by CI", "; print('marker')"),
-            init.replace(" version = '0.0.0'", " version = '1.0'"),
-            init.replace("N = '0.0.0'", "N = '1.0'"),
-            init + MARKER)) {
-      finds(INIT, changed.formatted("1.0", "1, 0"));
+            initTemplate.replace("  # set by CI", "; print('marker')"),
+            initTemplate.replace(" version = '0.0.0'", " version = '1.0'"),
+            initTemplate.replace("N = '0.0.0'", "N = '1.0'"),
+            initTemplate + INJECTED_CODE)) {
+      assertFileReported(INIT_PATH, tamperedText.formatted("1.0", "1, 0"));
     }
-    finds(INIT, init.formatted("1.0+marker", "1, 0"));
-    finds("demo/VERSION", "1.0\n" + MARKER);
-    finds("demo/vendored/__init__.py", "__version__ = '1.0'\n");
-    finds("demo/schema/VERSION", "1.0\n");
-    finds("Cargo.lock", lock.formatted("1.0").replace("0.0.0", "1.0"));
-    finds(PYPROJECT, PROJECT + "description = 'marker'\n");
-    finds("pyproject.toml.orig", PROJECT + "# marker\n");
+    assertFileReported(INIT_PATH, initTemplate.formatted("1.0+marker", "1, 0"));
+    assertFileReported("demo/VERSION", "1.0\n" + INJECTED_CODE);
+    assertFileReported("demo/vendored/__init__.py", "__version__ = '1.0'\n");
+    assertFileReported("demo/schema/VERSION", "1.0\n");
+    assertFileReported("Cargo.lock", cargoLockTemplate.formatted("1.0").replace("0.0.0", "1.0"));
+    assertFileReported(PYPROJECT_PATH, PYPROJECT_CONTENT + "description = 'marker'\n");
+    assertFileReported("pyproject.toml.orig", PYPROJECT_CONTENT + "# marker\n");
   }
 
   @Test
-  void takesTheVersionInTheFilesOfSetuptools() throws Exception {
-    commit.remove(PYPROJECT);
-    sdist.remove(PYPROJECT);
+  void acceptsVersionBumpInSetupPyAndSetupCfg() throws Exception {
+    commitFiles.remove(PYPROJECT_PATH);
+    sdistFiles.remove(PYPROJECT_PATH);
     String script =
         "from setuptools import setup\nsetup(name='demo', version='%s', packages=['demo'])\n";
-    commit.putAll(
+    commitFiles.putAll(
         Map.of("setup.py", script.formatted("0.9"), "setup.cfg", "[metadata]\nversion = 0.9\n"));
-    sdist.putAll(
+    sdistFiles.putAll(
         Map.of("setup.py", script.formatted("1.0"), "setup.cfg", "[metadata]\nversion = 1.0\n"));
-    tag("1.0");
-    verified();
-    finds("setup.py", script.formatted("1.0' + print('marker') + '"));
-    finds("setup.cfg", "[metadata]\nversion = attr: marker.version\n");
+    commitAndTag("1.0");
+    assertVerified();
+    assertFileReported("setup.py", script.formatted("1.0' + print('marker') + '"));
+    assertFileReported("setup.cfg", "[metadata]\nversion = attr: marker.version\n");
   }
 
   @Test
-  void aTagOfTheWholeRepositoryDoesNotRenumberAFolder() throws Exception {
-    commit.put(PYPROJECT, PROJECT.replace("1.0", "0.7"));
-    moveCommitTo("lib/");
-    tag("v1.0");
+  void requiresProjectSpecificTagForVersionBumpInMonorepo() throws Exception {
+    commitFiles.put(PYPROJECT_PATH, PYPROJECT_CONTENT.replace("1.0", "0.7"));
+    moveCommitFilesTo("lib/");
+    commitAndTag("v1.0");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
     GitTestCommands.git(repository, "tag", "demo-v1.0");
-    verified();
+    assertVerified();
   }
 
   @Test
-  void takesAVersionFileThatIsNamedFromTheRoot() throws Exception {
-    both(
-        PYPROJECT,
-        PROJECT + "[tool.setuptools_scm]\nroot = '..'\nwrite_to = 'py/demo/_version.py'\n");
-    moveCommitTo("py/");
-    sdist.put("demo/_version.py", "version = '1.0'\n");
-    tag("v1.0");
-    verified();
-    finds("demo/_version.py", "version = '1.0'\n" + MARKER);
+  void acceptsSetuptoolsScmVersionFileRelativeToRepositoryRoot() throws Exception {
+    addToCommitAndSdist(
+        PYPROJECT_PATH,
+        PYPROJECT_CONTENT
+            + "[tool.setuptools_scm]\nroot = '..'\nwrite_to = 'py/demo/_version.py'\n");
+    moveCommitFilesTo("py/");
+    sdistFiles.put("demo/_version.py", "version = '1.0'\n");
+    commitAndTag("v1.0");
+    assertVerified();
+    assertFileReported("demo/_version.py", "version = '1.0'\n" + INJECTED_CODE);
   }
 
   @Test
-  void findsTheFolderByItsName() throws Exception {
-    commit.put(PYPROJECT, PROJECT + "# changed by the job\n");
-    moveCommitTo("python/");
+  void findsProjectDirectoryByDeclaredProjectName() throws Exception {
+    commitFiles.put(PYPROJECT_PATH, PYPROJECT_CONTENT + "# changed by the job\n");
+    moveCommitFilesTo("python/");
     for (String name : List.of("README.md", "LICENSE", "NOTICE", "AUTHORS", "CHANGELOG.md")) {
-      both(name, name);
+      addToCommitAndSdist(name, name);
     }
-    commit.putAll(
+    commitFiles.putAll(
         Map.of(
-            PYPROJECT,
-            PROJECT.replace("demo", "all"),
-            "tests/a/" + PYPROJECT,
-            PROJECT,
-            "tests/a/" + INIT,
-            MARKER,
-            "template/" + PYPROJECT,
+            PYPROJECT_PATH,
+            PYPROJECT_CONTENT.replace("demo", "all"),
+            "tests/a/" + PYPROJECT_PATH,
+            PYPROJECT_CONTENT,
+            "tests/a/" + INIT_PATH,
+            INJECTED_CODE,
+            "template/" + PYPROJECT_PATH,
             "{{"));
-    tag("v1.0");
-    assertThat(verified().source().orElseThrow().folder()).isEqualTo("python");
-    finds(INIT, MARKER);
+    commitAndTag("v1.0");
+    assertThat(assertVerified().source().orElseThrow().subdirectory()).isEqualTo("python");
+    assertFileReported(INIT_PATH, INJECTED_CODE);
   }
 
   @Test
-  void followsMaturinOutOfAWorkspace() throws Exception {
-    String settings =
-        PROJECT.replace("hatchling.build", "maturin").replace("hatchling", "maturin")
+  void acceptsMaturinSdistBuiltFromCargoWorkspace() throws Exception {
+    String pyprojectTemplate =
+        PYPROJECT_CONTENT.replace("hatchling.build", "maturin").replace("hatchling", "maturin")
             + "readme = '%s'\n[tool.maturin]\n%s";
-    commit.put(PYPROJECT, settings.formatted("../README.md", ""));
-    moveCommitTo("py/");
-    both("README.md", "text\n");
-    both("py/Cargo.toml", "[package]\nname = 'demo'\n");
-    both("py/src/lib.rs", "");
-    both("other/Cargo.toml", "[package]\nname = 'other'\n");
-    commit.put("demo/old.py", MARKER);
+    commitFiles.put(PYPROJECT_PATH, pyprojectTemplate.formatted("../README.md", ""));
+    moveCommitFilesTo("py/");
+    addToCommitAndSdist("README.md", "text\n");
+    addToCommitAndSdist("py/Cargo.toml", "[package]\nname = 'demo'\n");
+    addToCommitAndSdist("py/src/lib.rs", "");
+    addToCommitAndSdist("other/Cargo.toml", "[package]\nname = 'other'\n");
+    commitFiles.put("demo/old.py", INJECTED_CODE);
     String workspace = "[workspace]\nmembers = ['py']\n";
-    commit.put(
+    commitFiles.put(
         "Cargo.toml", "[package]\nname = 'all'\n" + workspace.replace("'py'", "'py', 'other'"));
-    sdist.put("Cargo.toml", workspace);
-    sdist.put("other/README.md", "text\n");
-    sdist.put(PYPROJECT, settings.formatted("README.md", "manifest-path = 'py/Cargo.toml'\n"));
-    tag("v1.0");
-    assertThat(verified().source().orElseThrow().folder()).isEqualTo("py");
-    finds(INIT, MARKER);
-    finds("demo/old.py", MARKER);
-    finds("py/src/lib.rs", "// marker\n");
-    finds("py/Cargo.toml", "");
-    finds("other/README.md", MARKER);
-    finds("Cargo.toml", workspace + "[patch.crates-io]\nmarker = { path = 'other' }\n");
-    finds(PYPROJECT, settings.formatted("README.md", "manifest-path = 'other/Cargo.toml'\n"));
+    sdistFiles.put("Cargo.toml", workspace);
+    sdistFiles.put("other/README.md", "text\n");
+    sdistFiles.put(
+        PYPROJECT_PATH,
+        pyprojectTemplate.formatted("README.md", "manifest-path = 'py/Cargo.toml'\n"));
+    commitAndTag("v1.0");
+    assertThat(assertVerified().source().orElseThrow().subdirectory()).isEqualTo("py");
+    assertFileReported(INIT_PATH, INJECTED_CODE);
+    assertFileReported("demo/old.py", INJECTED_CODE);
+    assertFileReported("py/src/lib.rs", "// marker\n");
+    assertFileReported("py/Cargo.toml", "");
+    assertFileReported("other/README.md", INJECTED_CODE);
+    assertFileReported(
+        "Cargo.toml", workspace + "[patch.crates-io]\nmarker = { path = 'other' }\n");
+    assertFileReported(
+        PYPROJECT_PATH,
+        pyprojectTemplate.formatted("README.md", "manifest-path = 'other/Cargo.toml'\n"));
   }
 
   @Test
-  void takesWhatHatchlingIncludesFromElsewhere() throws Exception {
-    both(
-        PYPROJECT,
-        PROJECT + "[tool.hatch.build.targets.sdist.force-include]\n'../shared' = 'demo/shared'\n");
-    moveCommitTo("python/");
-    commit.putAll(Map.of("shared/a.py", "a = 2\n", "tools/b.py", MARKER));
-    sdist.put("demo/shared/a.py", "a = 2\n");
-    tag("v1.0");
-    verified();
-    finds("demo/shared/a.py", MARKER);
-    finds("demo/shared/b.py", MARKER);
+  void acceptsHatchForceIncludeFilesListedInPyproject() throws Exception {
+    addToCommitAndSdist(
+        PYPROJECT_PATH,
+        PYPROJECT_CONTENT
+            + "[tool.hatch.build.targets.sdist.force-include]\n'../shared' = 'demo/shared'\n");
+    moveCommitFilesTo("python/");
+    commitFiles.putAll(Map.of("shared/a.py", "a = 2\n", "tools/b.py", INJECTED_CODE));
+    sdistFiles.put("demo/shared/a.py", "a = 2\n");
+    commitAndTag("v1.0");
+    assertVerified();
+    assertFileReported("demo/shared/a.py", INJECTED_CODE);
+    assertFileReported("demo/shared/b.py", INJECTED_CODE);
   }
 
   @Test
-  void takesWhatHatchTomlIncludesFromElsewhere() throws Exception {
-    both("hatch.toml", "[build.targets.sdist.force-include]\n'../shared' = 'demo/shared'\n");
-    moveCommitTo("python/");
-    commit.put("shared/a.py", "a = 2\n");
-    sdist.put("demo/shared/a.py", "a = 2\n");
-    tag("v1.0");
-    verified();
-    finds("demo/shared/a.py", MARKER);
+  void acceptsForceIncludeFilesListedInHatchToml() throws Exception {
+    addToCommitAndSdist(
+        "hatch.toml", "[build.targets.sdist.force-include]\n'../shared' = 'demo/shared'\n");
+    moveCommitFilesTo("python/");
+    commitFiles.put("shared/a.py", "a = 2\n");
+    sdistFiles.put("demo/shared/a.py", "a = 2\n");
+    commitAndTag("v1.0");
+    assertVerified();
+    assertFileReported("demo/shared/a.py", INJECTED_CODE);
   }
 
   @Test
-  void findsTheCommitOfACheckoutOnWindows() throws Exception {
-    both("tools/run.sh", "echo \\\none\n");
-    both("demo/run.sh", "");
-    GitTestCommands.commitAll(write());
-    sdist.replaceAll((_, text) -> text.replace("\n", "\r\n"));
-    for (int later = 2; later < 5; later++) {
-      commit.put(INIT, "a = " + later + "\n");
-      GitTestCommands.commitAll(write());
+  void findsCommitForSdistWithCrlfLineEndings() throws Exception {
+    addToCommitAndSdist("tools/run.sh", "echo \\\none\n");
+    addToCommitAndSdist("demo/run.sh", "");
+    GitTestCommands.commitAll(writeWorkingTree());
+    sdistFiles.replaceAll((_, text) -> text.replace("\n", "\r\n"));
+    for (int revision = 2; revision < 5; revision++) {
+      commitFiles.put(INIT_PATH, "a = " + revision + "\n");
+      GitTestCommands.commitAll(writeWorkingTree());
     }
-    verified();
-    finds(INIT, "a = 1\r\n#\r" + MARKER);
+    assertVerified();
+    assertFileReported(INIT_PATH, "a = 1\r\n#\r" + INJECTED_CODE);
   }
 
   @Test
-  void notesWhatNothingCanLoad() throws Exception {
-    tag("v1.0");
-    sdist.putAll(
+  void toleratesUncommittedMacOsMetadataAndLogFiles() throws Exception {
+    commitAndTag("v1.0");
+    sdistFiles.putAll(
         Map.of(
             "demo/.DS_Store",
             "\0\0\0\1Bud1\0",
@@ -322,8 +332,8 @@ class ReleaseWorkflowFileChangesTest {
             "done\n",
             "notes/todo.txt",
             "x"));
-    assertThat(verified().notes())
-        .extracting(VerificationFinding::member)
+    assertThat(assertVerified().notes())
+        .extracting(VerificationFinding::path)
         .containsExactlyInAnyOrder("demo/.DS_Store", "demo/.___init__.py");
     for (String path :
         List.of(
@@ -333,60 +343,62 @@ class ReleaseWorkflowFileChangesTest {
             "build.py",
             "uv.toml",
             "hatch.toml")) {
-      finds(path, "# marker\n");
+      assertFileReported(path, "# marker\n");
     }
-    finds("demo/._b.py", "\0\5\26\7 PK\5\6");
-    finds("demo/fast/._a", "\0\5\26\7");
-    finds("._a.pth", "\0\5\26\7\nimport marker\n");
+    assertFileReported("demo/._b.py", "\0\5\26\7 PK\5\6");
+    assertFileReported("demo/fast/._a", "\0\5\26\7");
+    assertFileReported("._a.pth", "\0\5\26\7\nimport marker\n");
   }
 
   @Test
-  void saysThatAReleaseIsGenerated() throws Exception {
-    commit.put(PYPROJECT, "[tool.ruff]\n");
-    tag("v1.0");
-    assertThat(check().obstacles()).extracting(Obstacle::reason).containsExactly(Reason.GENERATED);
+  void reportsSdistAsGeneratedWhenCommitDeclaresNoProject() throws Exception {
+    commitFiles.put(PYPROJECT_PATH, "[tool.ruff]\n");
+    commitAndTag("v1.0");
+    assertThat(check().problems())
+        .extracting(RepositoryProblem::reason)
+        .containsExactly(ProblemReason.GENERATED);
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
   }
 
   @Test
-  void readsARepositoryWithSha256() throws Exception {
+  void supportsGitRepositoryWithSha256ObjectFormat() throws Exception {
     GitTestCommands.git(repository, "init", "-q", "--object-format=sha256");
-    tag("v1.0");
-    assertThat(verified().source().orElseThrow().commit().orElseThrow()).hasSize(64);
-    finds(INIT, MARKER);
+    commitAndTag("v1.0");
+    assertThat(assertVerified().source().orElseThrow().commit().orElseThrow()).hasSize(64);
+    assertFileReported(INIT_PATH, INJECTED_CODE);
   }
 
   @Test
-  void takesTheAttestedCommitIfABranchHasIt() throws Exception {
-    GitTestCommands.commitAll(write());
-    String first = head();
+  void acceptsAttestedCommitOnlyIfReachableFromBranch() throws Exception {
+    GitTestCommands.commitAll(writeWorkingTree());
+    String firstCommit = readHeadCommit();
     GitTestCommands.commitAll(repository);
-    attest(first);
-    GitRepositoryCheckResult outcome = verified();
-    assertThat(outcome.source().orElseThrow().commit()).contains(first);
-    assertThat(outcome.source().orElseThrow().sentence())
+    publishAttestation(firstCommit);
+    GitRepositoryCheckResult outcome = assertVerified();
+    assertThat(outcome.source().orElseThrow().commit()).contains(firstCommit);
+    assertThat(outcome.source().orElseThrow().describe())
         .contains("example.org/o/demo", "the index vouches");
     assertThat(outcome.remarks()).anyMatch(note -> note.contains("does not check its signature"));
-    finds(INIT, MARKER);
-    sdist.put(INIT, MARKER);
-    assertThat(check().source().orElseThrow().commit()).contains(first);
+    assertFileReported(INIT_PATH, INJECTED_CODE);
+    sdistFiles.put(INIT_PATH, INJECTED_CODE);
+    assertThat(check().source().orElseThrow().commit()).contains(firstCommit);
 
     GitTestCommands.git(repository, "checkout", "-q", "--detach");
-    both(INIT, MARKER);
-    GitTestCommands.commitAll(write());
+    addToCommitAndSdist(INIT_PATH, INJECTED_CODE);
+    GitTestCommands.commitAll(writeWorkingTree());
     GitTestCommands.git(repository, "update-ref", "refs/pull/1/head", "HEAD");
-    attest(head());
+    publishAttestation(readHeadCommit());
     GitTestCommands.git(repository, "checkout", "-q", "-");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
     assertThat(check().remarks()).anyMatch(note -> note.contains("on no branch"));
   }
 
-  private String head() {
+  private String readHeadCommit() {
     return new GitRunner(repository, System.getenv(), Duration.ofMinutes(1), 100)
         .run("rev-parse", "HEAD");
   }
 
-  private void attest(String id) throws Exception {
+  private void publishAttestation(String commitId) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -399,99 +411,103 @@ class ReleaseWorkflowFileChangesTest {
                 "-alias",
                 "a",
                 "-keystore",
-                id,
+                commitId,
                 "-storepass",
                 "secret"));
-    Map.of(12, "https://example.org/o/demo", 13, id)
-        .forEach((number, text) ->
+    Map.of(12, "https://example.org/o/demo", 13, commitId)
+        .forEach((oidSuffix, text) ->
             command.addAll(
                 List.of(
                     "-ext",
                     "1.3.6.1.4.1.57264.1.%d=0c%02x%s"
                         .formatted(
-                            number,
+                            oidSuffix,
                             text.length(),
                             HexFormat.of().formatHex(text.getBytes(ISO_8859_1))))));
     assertThat(
-            new ChildProcess(command, Map.of(), folder, "", Duration.ofMinutes(1)).run().exitCode())
+            new ChildProcess(command, Map.of(), tempDir, "", Duration.ofMinutes(1))
+                .run()
+                .exitCode())
         .isZero();
     byte[] certificate =
-        KeyStore.getInstance(folder.resolve(id).toFile(), "secret".toCharArray())
+        KeyStore.getInstance(tempDir.resolve(commitId).toFile(), "secret".toCharArray())
             .getCertificate("a")
             .getEncoded();
-    served.page(
-        "/" + id,
+    attestationServer.page(
+        "/" + commitId,
         "application/json",
         """
         {"attestation_bundles": [{"publisher": {"kind": "GitLab", "repository": "o/other"},
           "attestations": [{"verification_material": {"certificate": "%s"}}]}]}
         """
             .formatted(Base64.getEncoder().encodeToString(certificate)));
-    listed = Map.of("provenance", served.url("/" + id).toString());
+    indexAttributes = Map.of("provenance", attestationServer.url("/" + commitId).toString());
   }
 
-  private void both(String path, String text) {
-    commit.put(path, text);
-    sdist.put(path, text);
+  private void addToCommitAndSdist(String path, String text) {
+    commitFiles.put(path, text);
+    sdistFiles.put(path, text);
   }
 
-  private void moveCommitTo(String inner) {
-    Map<String, String> old = Map.copyOf(commit);
-    commit.clear();
-    old.forEach((path, text) -> commit.put(inner + path, text));
+  private void moveCommitFilesTo(String subdirectory) {
+    Map<String, String> originalFiles = Map.copyOf(commitFiles);
+    commitFiles.clear();
+    originalFiles.forEach((path, text) -> commitFiles.put(subdirectory + path, text));
   }
 
-  private Path write() throws IOException {
-    for (Map.Entry<String, String> file : commit.entrySet()) {
+  private Path writeWorkingTree() throws IOException {
+    for (Map.Entry<String, String> file : commitFiles.entrySet()) {
       Files.createDirectories(repository.resolve(file.getKey()).getParent());
       Files.writeString(repository.resolve(file.getKey()), file.getValue(), ISO_8859_1);
     }
     return repository;
   }
 
-  private void tag(String name) throws Exception {
-    GitTestCommands.commitAll(write());
+  private void commitAndTag(String name) throws Exception {
+    GitTestCommands.commitAll(writeWorkingTree());
     GitTestCommands.git(repository, "tag", name);
   }
 
-  private GitRepositoryCheckResult verified() throws Exception {
+  private GitRepositoryCheckResult assertVerified() throws Exception {
     GitRepositoryCheckResult outcome = check();
     assertThat(outcome.status()).as("%s", outcome).isEqualTo(Status.VERIFIED);
     return outcome;
   }
 
-  private void finds(String path, String text) throws Exception {
-    Map<String, String> changed = new TreeMap<>(sdist);
-    changed.put(path, text);
-    assertThat(check(changed).findings())
+  private void assertFileReported(String path, String text) throws Exception {
+    Map<String, String> tamperedFiles = new TreeMap<>(sdistFiles);
+    tamperedFiles.put(path, text);
+    assertThat(check(tamperedFiles).findings())
         .as("%.200s", text)
-        .extracting(VerificationFinding::member)
+        .extracting(VerificationFinding::path)
         .contains(path);
   }
 
   private GitRepositoryCheckResult check() throws Exception {
-    return check(sdist);
+    return check(sdistFiles);
   }
 
   private GitRepositoryCheckResult check(Map<String, String> files) throws Exception {
-    Map<String, String> all = new TreeMap<>(files);
-    all.put("PKG-INFO", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n");
-    Path archive = VerificationStagesFixture.zip(folder, "demo-1.0/", all);
+    Map<String, String> archiveFiles = new TreeMap<>(files);
+    archiveFiles.put("PKG-INFO", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n");
+    Path archive = VerificationStagesFixture.writeZip(tempDir, "demo-1.0/", archiveFiles);
     Release release = VerificationStagesFixture.RELEASE;
-    try (FakeIndex pages = new FakeIndex()) {
-      pages.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), listed);
+    try (FakeIndex fakeIndex = new FakeIndex()) {
+      fakeIndex.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), indexAttributes);
       PackageIndexClient index =
           new PackageIndexClient(
-              IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(pages.index()), Map.of());
+              IndexOptionsFixture.DEFAULT,
+              () -> IndexConfiguration.of(fakeIndex.index()),
+              Map.of());
       IndexProjectPage project = index.findProject(release.name()).orElseThrow();
       GitRepositoryConfig config =
           new GitRepositoryConfig(
-              listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),
+              indexAttributes.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),
               List.of("example.org"));
-      Path settings =
+      Path gitConfig =
           Files.writeString(
-              folder.resolve("gitconfig"),
-              "[url \"%s\"]\ninsteadOf = https://example.org/\n".formatted(folder.toUri()));
+              tempDir.resolve("gitconfig"),
+              "[url \"%s\"]\ninsteadOf = https://example.org/\n".formatted(tempDir.toUri()));
       return new GitRepositoryCheck(
               store,
               index,
@@ -500,7 +516,7 @@ class ReleaseWorkflowFileChangesTest {
                   "PATH",
                   System.getenv("PATH"),
                   "GIT_CONFIG_GLOBAL",
-                  settings.toString(),
+                  gitConfig.toString(),
                   "GIT_ALLOW_PROTOCOL",
                   "file"),
               _ -> {})

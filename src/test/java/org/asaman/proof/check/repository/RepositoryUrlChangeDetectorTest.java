@@ -16,27 +16,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RepositoryUrlChangeDetectorTest {
-  private static final GitRemote OLD = GitRemote.fromPackage("https://github.com/o/old");
-  private static final GitRemote CLAIMED = GitRemote.fromPackage("https://github.com/o/new");
+  private static final GitRemote OLD_REMOTE = GitRemote.fromPackage("https://github.com/o/old");
+  private static final GitRemote NEW_REMOTE = GitRemote.fromPackage("https://github.com/o/new");
 
   @Test
-  void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
-    try (FakeGitServer host = new FakeGitServer(folder);
-        DiskCacheStore store = DiskCacheStore.open(folder.resolve("cache"))) {
-      GitCloneCache git =
-          new GitCloneCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
-      host.redirects.put("/o/old", "/o/new");
-      host.commit("o/new", Map.of("a", "first"));
-      host.commit("o/new", Map.of("a", "released"));
-      Ref listed;
-      try (CachedGitClone copy = git.open(CLAIMED)) {
-        listed = copy.refs().branches().getFirst();
-        copy.fetchHistory(List.of(listed));
+  void acceptsRenamedRepositoryOnlyWhileBranchHasReleaseCommit(@TempDir Path tempDir)
+      throws Exception {
+    try (FakeGitServer gitServer = new FakeGitServer(tempDir);
+        DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("cache"))) {
+      GitCloneCache cloneCache =
+          new GitCloneCache(
+              store, gitServer.createEnvironment(""), new GitHostAllowlist(List.of()));
+      gitServer.redirects.put("/o/old", "/o/new");
+      gitServer.commit("o/new", Map.of("a", "first"));
+      gitServer.commit("o/new", Map.of("a", "released"));
+      Ref releaseBranch;
+      try (CachedGitClone clone = cloneCache.open(NEW_REMOTE)) {
+        releaseBranch = clone.refs().branches().getFirst();
+        clone.fetchHistory(List.of(releaseBranch));
       }
-      host.commit("o/new", Map.of("a", "later"));
-      assertThat(RepositoryUrlChangeDetector.share(git, OLD, CLAIMED, listed)).isTrue();
-      host.git("o/new", "reset", "--hard", "HEAD~2");
-      assertThat(RepositoryUrlChangeDetector.share(git, OLD, CLAIMED, listed)).isFalse();
+      gitServer.commit("o/new", Map.of("a", "later"));
+      assertThat(
+              RepositoryUrlChangeDetector.haveSameBranch(
+                  cloneCache, OLD_REMOTE, NEW_REMOTE, releaseBranch))
+          .isTrue();
+      gitServer.git("o/new", "reset", "--hard", "HEAD~2");
+      assertThat(
+              RepositoryUrlChangeDetector.haveSameBranch(
+                  cloneCache, OLD_REMOTE, NEW_REMOTE, releaseBranch))
+          .isFalse();
     }
   }
 }

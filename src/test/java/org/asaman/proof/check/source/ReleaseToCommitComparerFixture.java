@@ -10,10 +10,13 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 public final class ReleaseToCommitComparerFixture {
   private ReleaseToCommitComparerFixture() {}
 
-  public static ReleaseToCommitComparer.Outcome compare(
-      Release release, ReleaseFilesWithGitBlobIds files, GitCommitTree tree, String folder)
+  public static ReleaseToCommitComparer.ComparisonResult compare(
+      Release release,
+      ReleaseFilesWithGitBlobIds files,
+      GitCommitTree tree,
+      String projectDirectory)
       throws InterruptedException {
     return ReleaseToCommitComparer.compare(
-        release, files, tree, folder, List.of(), ProjectConfig.NONE);
+        release, files, tree, projectDirectory, List.of(), ProjectConfig.NONE);
   }
 }

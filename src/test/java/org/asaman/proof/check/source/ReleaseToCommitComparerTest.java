@@ -28,7 +28,7 @@ import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.source.ReleaseToCommitComparer.Outcome;
+import org.asaman.proof.check.source.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.model.FindingHeadlineDetail;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.FileContentClassifier;
@@ -43,142 +43,151 @@ import org.junit.jupiter.api.io.TempDir;
 /// Each rule accepts an honest release, and finds code that hides behind it.
 class ReleaseToCommitComparerTest {
   private static final Release RELEASE = Release.parse("tool==1.0");
-  private static final String CODE = "print('marker')\n";
-  private static final String HEAD = "Metadata-Version: 2.1\nName: tool\nVersion: 1.0\n";
-  private static final String EGG = "src/tool.egg-info/";
-  private static final String INFO = "tool-1.0.dist-info/";
-  private static final String PROJECT = "[project]\nname = 'tool'\ndynamic = ['version']\n";
-  private static final String LINK = "-> ";
+  private static final String INJECTED_CODE = "print('marker')\n";
+  private static final String BASE_METADATA = "Metadata-Version: 2.1\nName: tool\nVersion: 1.0\n";
+  private static final String EGG_INFO = "src/tool.egg-info/";
+  private static final String DIST_INFO = "tool-1.0.dist-info/";
+  private static final String PYPROJECT_CONTENT =
+      "[project]\nname = 'tool'\ndynamic = ['version']\n";
+  private static final String SYMLINK_PREFIX = "-> ";
 
-  @TempDir Path folder;
-  private final Map<String, String> release = new TreeMap<>(Map.of("PKG-INFO", HEAD));
+  @TempDir Path tempDir;
+  private final Map<String, String> releaseFiles = new TreeMap<>(Map.of("PKG-INFO", BASE_METADATA));
   private Path repository;
   private WheelBuildService service;
-  private CachedGitClone copy;
-  private Optional<GitCommitTree> tree = Optional.empty();
-  private boolean wheel;
-  private Optional<PublishedWheelRebuilder> builds = Optional.empty();
+  private CachedGitClone clone;
+  private Optional<GitCommitTree> commitTree = Optional.empty();
+  private boolean isWheelRelease;
+  private Optional<PublishedWheelRebuilder> rebuilder = Optional.empty();
 
   @BeforeEach
-  void open() throws IOException {
-    repository = folder.resolve("repository");
+  void setUp() throws IOException {
+    repository = tempDir.resolve("repository");
     Files.writeString(
-        folder.resolve("gitconfig"),
+        tempDir.resolve("gitconfig"),
         "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
             .formatted(repository));
     service =
-        new WheelBuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
-    copy = newRun();
-    both("src/tool/__init__.py", "# one = 1\n");
+        new WheelBuildService(tempDir.resolve("store"), "a test", Needed.uv(), System.getenv());
+    clone = openFreshClone();
+    addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }
 
   /// A run lists the branches once.
-  private CachedGitClone newRun() {
+  private CachedGitClone openFreshClone() {
     return new GitCloneCache(
             service.store(),
             Map.of(
                 "PATH",
                 System.getenv("PATH"),
                 "GIT_CONFIG_GLOBAL",
-                folder.resolve("gitconfig").toString()),
+                tempDir.resolve("gitconfig").toString()),
             new GitHostAllowlist(List.of()))
         .open(GitRemote.fromUser(repository.toString()));
   }
 
   @AfterEach
-  void close() {
-    copy.close();
+  void tearDown() {
+    clone.close();
     service.close();
   }
 
   @Test
-  void comparesByPathAndShowsTheLines() throws Exception {
-    committed("tests/fixture.py", CODE);
-    both("run.sh", "echo \\\nmarker\n");
-    accepts("src/tool/__init__.py", "# one = 1\r\n");
-    finds("src/tool/__init__.py", "# \rone = 1\n");
-    finds("run.sh", "echo \\\r\nmarker\n");
+  void reportsAddedAndChangedFilesWithDifferingLines() throws Exception {
+    addToCommit("tests/fixture.py", INJECTED_CODE);
+    addToCommitAndRelease("run.sh", "echo \\\nmarker\n");
+    assertFileAccepted("src/tool/__init__.py", "# one = 1\r\n");
+    assertFileReported("src/tool/__init__.py", "# \rone = 1\n");
+    assertFileReported("run.sh", "echo \\\r\nmarker\n");
     assertThat(
-            finds("src/tool/__init__.py", "# one = 1\n" + CODE)
-                .fact()
+            assertFileReported("src/tool/__init__.py", "# one = 1\n" + INJECTED_CODE)
+                .headlineDetail()
                 .map(FindingHeadlineDetail::text))
-        .contains(CODE.strip());
-    assertThat(finds("src/tool/fixture.py", CODE).excerpt().orElseThrow().lines())
-        .containsExactly(CODE.strip());
-    finds("src/tool/large.py", "#".repeat(FileTree.MOST_TEXT) + "\n" + CODE);
+        .contains(INJECTED_CODE.strip());
+    assertThat(
+            assertFileReported("src/tool/fixture.py", INJECTED_CODE)
+                .excerpt()
+                .orElseThrow()
+                .lines())
+        .containsExactly(INJECTED_CODE.strip());
+    assertFileReported(
+        "src/tool/large.py", "#".repeat(FileTree.MAX_CONTENT_BYTES) + "\n" + INJECTED_CODE);
   }
 
   @Test
-  void findsWhatIsLeftOutUnlessTheCommitExcludesIt() throws Exception {
+  void reportsModuleMissingFromSdistUnlessExcludedByManifest() throws Exception {
     for (String path :
         List.of("src/tool/safe.py", "src/tool/draft.py", "src/tool/tests/a.py", "setup.py")) {
-      committed(path, "");
+      addToCommit(path, "");
     }
-    committed("MANIFEST.in", "exclude src/tool/draft.py\n");
-    assertThat(compare(release).findings())
-        .extracting(VerificationFinding::member)
+    addToCommit("MANIFEST.in", "exclude src/tool/draft.py\n");
+    assertThat(compare(releaseFiles).findings())
+        .extracting(VerificationFinding::path)
         .containsExactly("MANIFEST.in", "setup.py", "src/tool/safe.py");
   }
 
   @Test
-  void followsLinksAndTakesDocumentsFromAbove() throws Exception {
-    both("pyproject.toml", PROJECT);
-    committed("../shared/a.py", "a = 1\n");
-    committed("../.gitignore", "*.pyc\n");
-    committed("../setup.py", CODE);
-    committed("data", LINK + "../shared");
-    committed("loop.py", LINK + "loop.py");
-    accepts("data/a.py", "a = 1\n");
-    accepts("data", "../shared");
-    accepts(".gitignore", "*.pyc\n");
-    finds(".gitignore", "safe.py\n");
-    finds("data/a.py", CODE);
-    finds("loop.py", CODE);
-    finds("setup.py", CODE);
-    finds("src/tool/more.py", LINK + "__init__.py");
-    finds("src/tool/more.py", LINK + "../../build/later.py");
+  void acceptsSymlinkedFilesAndGitignoreFromParentDirectory() throws Exception {
+    addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT);
+    addToCommit("../shared/a.py", "a = 1\n");
+    addToCommit("../.gitignore", "*.pyc\n");
+    addToCommit("../setup.py", INJECTED_CODE);
+    addToCommit("data", SYMLINK_PREFIX + "../shared");
+    addToCommit("loop.py", SYMLINK_PREFIX + "loop.py");
+    assertFileAccepted("data/a.py", "a = 1\n");
+    assertFileAccepted("data", "../shared");
+    assertFileAccepted(".gitignore", "*.pyc\n");
+    assertFileReported(".gitignore", "safe.py\n");
+    assertFileReported("data/a.py", INJECTED_CODE);
+    assertFileReported("loop.py", INJECTED_CODE);
+    assertFileReported("setup.py", INJECTED_CODE);
+    assertFileReported("src/tool/more.py", SYMLINK_PREFIX + "__init__.py");
+    assertFileReported("src/tool/more.py", SYMLINK_PREFIX + "../../build/later.py");
   }
 
   @Test
-  void checksVersionFiles() throws Exception {
-    both(
+  void acceptsGeneratedVersionFileOnlyWithExpectedContent() throws Exception {
+    addToCommitAndRelease(
         "pyproject.toml",
         "[tool]\na.write_to = 'src/tool/_version.py'\nb.write_to = 'src/tool/v.py'\nc.write_to = 'src/tool/__init__.py'\n");
-    both("src/tool/v.py", "def git_versions_from_keywords(): ...\n");
+    addToCommitAndRelease("src/tool/v.py", "def git_versions_from_keywords(): ...\n");
     String version = "__version__ = '1.0'\n";
     String versioneer =
         "import json\nversion_json = '''\n{\n \"version\": \"1.0\"\n}\n'''  # END VERSION_JSON\ndef get_versions():\n    return json.loads(version_json)\n";
     for (var file :
         Map.of("src/tool/_version.py", version, "src/tool/v.py", versioneer).entrySet()) {
-      accepts(file.getKey(), file.getValue());
-      finds(file.getKey(), file.getValue() + CODE);
-      finds(file.getKey(), file.getValue().replace("1.0", "2.0"));
+      assertFileAccepted(file.getKey(), file.getValue());
+      assertFileReported(file.getKey(), file.getValue() + INJECTED_CODE);
+      assertFileReported(file.getKey(), file.getValue().replace("1.0", "2.0"));
     }
-    finds("src/tool/v.py", version);
-    finds("src/tool/__init__.py", version);
-    finds("src/ssl.py", version);
+    assertFileReported("src/tool/v.py", version);
+    assertFileReported("src/tool/__init__.py", version);
+    assertFileReported("src/ssl.py", version);
   }
 
   @Test
-  void readsSetupCfg() throws Exception {
-    String tags = "[egg_info]\ntag_build = \ntag_date = 0\n";
-    accepts("setup.cfg", tags);
-    finds("setup.cfg", tags + "[options]\nsetup_requires = marker\n");
-    both("setup.cfg", "# why\n[options]\nKeywords:\n    a\n    setup_requires = marker\n");
-    accepts("setup.cfg", "[options]\nkeywords = \n\ta\n\tsetup_requires = marker\n" + tags);
-    finds("setup.cfg", "[options]\nkeywords = \n\ta\nsetup_requires = marker\n");
-    finds("setup.cfg", release.get("setup.cfg") + "#\rcmdclass = marker\n");
+  void acceptsReformattedSetupCfgButReportsAddedOptions() throws Exception {
+    String eggInfoSection = "[egg_info]\ntag_build = \ntag_date = 0\n";
+    assertFileAccepted("setup.cfg", eggInfoSection);
+    assertFileReported("setup.cfg", eggInfoSection + "[options]\nsetup_requires = marker\n");
+    addToCommitAndRelease(
+        "setup.cfg", "# why\n[options]\nKeywords:\n    a\n    setup_requires = marker\n");
+    assertFileAccepted(
+        "setup.cfg", "[options]\nkeywords = \n\ta\n\tsetup_requires = marker\n" + eggInfoSection);
+    assertFileReported("setup.cfg", "[options]\nkeywords = \n\ta\nsetup_requires = marker\n");
+    assertFileReported("setup.cfg", releaseFiles.get("setup.cfg") + "#\rcmdclass = marker\n");
   }
 
   @Test
-  void comparesMetadataWithAStaticProject() throws Exception {
-    both(
+  void reportsSdistMetadataThatContradictsPyproject() throws Exception {
+    addToCommitAndRelease(
         "pyproject.toml",
-        PROJECT
+        PYPROJECT_CONTENT
             + "dependencies = ['a>=2']\noptional-dependencies.x = ['b']\nscripts.run = 'tool:main'\n");
-    release.put("PKG-INFO", HEAD + "Requires-Dist: A >=2\nRequires-Dist: b; extra == 'x'\n");
-    accepts("PKG-INFO", release.get("PKG-INFO"));
-    finds("PKG-INFO", HEAD + "Requires-Dist: A >=2\n");
+    releaseFiles.put(
+        "PKG-INFO", BASE_METADATA + "Requires-Dist: A >=2\nRequires-Dist: b; extra == 'x'\n");
+    assertFileAccepted("PKG-INFO", releaseFiles.get("PKG-INFO"));
+    assertFileReported("PKG-INFO", BASE_METADATA + "Requires-Dist: A >=2\n");
     for (String line :
         List.of(
             "marker",
@@ -186,14 +195,15 @@ class ReleaseToCommitComparerTest {
             "a @ https://example.org/a.zip",
             "b",
             "b; extra == 'x' or os_name != ''")) {
-      finds("PKG-INFO", release.get("PKG-INFO") + "Requires-Dist: " + line + "\n");
+      assertFileReported(
+          "PKG-INFO", releaseFiles.get("PKG-INFO") + "Requires-Dist: " + line + "\n");
     }
-    finds("PKG-INFO", HEAD + "Requires-Dist: b; extra == 'x'\n");
-    accepts(EGG + "requires.txt", "a>=2\n[x]\nb\n");
-    finds(EGG + "requires.txt", "a>=2\nb\n");
-    accepts(EGG + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
-    finds(EGG + "entry_points.txt", "[pytest11]\nrun = tool:main\n");
-    accepts(EGG + "SOURCES.txt", "src/tool/__init__.py\n");
+    assertFileReported("PKG-INFO", BASE_METADATA + "Requires-Dist: b; extra == 'x'\n");
+    assertFileAccepted(EGG_INFO + "requires.txt", "a>=2\n[x]\nb\n");
+    assertFileReported(EGG_INFO + "requires.txt", "a>=2\nb\n");
+    assertFileAccepted(EGG_INFO + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
+    assertFileReported(EGG_INFO + "entry_points.txt", "[pytest11]\nrun = tool:main\n");
+    assertFileAccepted(EGG_INFO + "SOURCES.txt", "src/tool/__init__.py\n");
     for (String name :
         List.of(
             "SOURCES.txt",
@@ -201,39 +211,41 @@ class ReleaseToCommitComparerTest {
             "namespace_packages.txt",
             "dependency_links.txt",
             "hook.py")) {
-      finds(EGG + name, CODE);
+      assertFileReported(EGG_INFO + name, INJECTED_CODE);
     }
   }
 
   @Test
-  void comparesMetadataWithSetupPy() throws Exception {
-    committed("requirements.txt", "c<3  # why\n");
-    both(
+  void reportsSdistMetadataThatContradictsSetupPy() throws Exception {
+    addToCommit("requirements.txt", "c<3  # why\n");
+    addToCommitAndRelease(
         "setup.py",
         "deps = ['a>=2'] + read('requirements.txt')\nsetup(install_requires=deps, tests_require=['b'], keywords=['web'], entry_points={'console_scripts': ['run=tool:main']})\n");
-    accepts("PKG-INFO", HEAD + "Requires-Dist: a>=2\nRequires-Dist: c<3\n");
-    finds("PKG-INFO", HEAD + "Requires-Dist: marker\n");
+    assertFileAccepted("PKG-INFO", BASE_METADATA + "Requires-Dist: a>=2\nRequires-Dist: c<3\n");
+    assertFileReported("PKG-INFO", BASE_METADATA + "Requires-Dist: marker\n");
     for (String name : List.of("b", "web")) {
       assertThat(
-              with("PKG-INFO", HEAD + "Requires-Dist: a>=2\nRequires-Dist: " + name + "\n")
-                  .unchecked())
+              compareWithFile(
+                      "PKG-INFO",
+                      BASE_METADATA + "Requires-Dist: a>=2\nRequires-Dist: " + name + "\n")
+                  .uncheckedFindings())
           .hasSize(1);
     }
-    accepts(EGG + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
-    finds(EGG + "entry_points.txt", "[console_scripts]\npip = tool:main\n");
+    assertFileAccepted(EGG_INFO + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
+    assertFileReported(EGG_INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n");
   }
 
   @Test
-  void checksPoetrysSetupPy() throws Exception {
-    both(
+  void detectsTamperingInPoetryGeneratedSetupPy() throws Exception {
+    addToCommitAndRelease(
         "pyproject.toml",
         "[build-system]\nbuild-backend = 'poetry.core.masonry.api'\n[tool.poetry.dependencies]\na = '^1.2'\n");
     String script =
         "# -*- coding: utf-8 -*-\nfrom setuptools import setup\ninstall_requires = \\\n['a>=1.2,<2.0']\nsetup_kwargs = {\n 'name': 'tool',\n 'url': None,\n 'install_requires': install_requires,\n}\nsetup(**setup_kwargs)\n";
-    accepts("setup.py", script);
-    for (String other :
+    assertFileAccepted("setup.py", script);
+    for (String tamperedScript :
         List.of(
-            script + CODE,
+            script + INJECTED_CODE,
             script.replace("utf-8", "utf-7"),
             script.replace("'tool'", "f'{print(1)}'"),
             script.replace("'a>", "'marker>"),
@@ -242,41 +254,45 @@ class ReleaseToCommitComparerTest {
                 .replace(": install_requires", ": packages")
                 .replace("setup\n", "setup\npackages = ['marker']\n"),
             script.replace("['a>=1.2,<2.0']", "{'marker': []}"))) {
-      finds("setup.py", other);
+      assertFileReported("setup.py", tamperedScript);
     }
   }
 
   @Test
-  void comparesManifestsAsData() throws Exception {
-    both("pyproject.toml", PROJECT);
-    both("Cargo.toml", "[workspace]\nmembers = ['a', 'b']\n[package]\nname = 'tool'\n");
+  void comparesPyprojectAndCargoTomlByParsedValues() throws Exception {
+    addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT);
+    addToCommitAndRelease(
+        "Cargo.toml", "[workspace]\nmembers = ['a', 'b']\n[package]\nname = 'tool'\n");
     String project = "[project]\nversion = \"1.0\"\nname = \"tool\"\ndynamic = []\n";
-    accepts("pyproject.toml", project);
-    finds("pyproject.toml", project + "[build-system]\nrequires = ['marker']\n");
-    finds("pyproject.toml", project + "[tool.hatch.build.hooks.custom]\n");
-    accepts("pyproject.toml.orig", PROJECT);
-    finds("pyproject.toml.orig", PROJECT + "[tool.marker]\n");
+    assertFileAccepted("pyproject.toml", project);
+    assertFileReported("pyproject.toml", project + "[build-system]\nrequires = ['marker']\n");
+    assertFileReported("pyproject.toml", project + "[tool.hatch.build.hooks.custom]\n");
+    assertFileAccepted("pyproject.toml.orig", PYPROJECT_CONTENT);
+    assertFileReported("pyproject.toml.orig", PYPROJECT_CONTENT + "[tool.marker]\n");
     String cargo = "[workspace]\nmembers = ['a']\n[package]\nname = 'tool'\nreadme = 'README.md'\n";
-    accepts("Cargo.toml", cargo);
-    finds("Cargo.toml", cargo + "build = 'README.md'\n");
-    finds("Cargo.toml", cargo.replace("'a'", "'marker'"));
+    assertFileAccepted("Cargo.toml", cargo);
+    assertFileReported("Cargo.toml", cargo + "build = 'README.md'\n");
+    assertFileReported("Cargo.toml", cargo.replace("'a'", "'marker'"));
   }
 
   @Test
-  void checksCompiledTranslations() throws Exception {
-    committed("src/tool/de.po", "msgid \"yes\"\nmsgstr \"ja\"\n");
+  void acceptsGettextMoFileOnlyIfMatchingCommittedPoFile() throws Exception {
+    addToCommit("src/tool/de.po", "msgid \"yes\"\nmsgstr \"ja\"\n");
     ByteBuffer table = ByteBuffer.allocate(44);
     table.asIntBuffer().put(new int[] {0x950412de, 0, 1, 28, 36, 0, 0, 3, 44, 2, 48});
-    String catalog = FileContentClassifier.text(table.array()) + "yes\0ja\0";
-    accepts("src/tool/de.mo", catalog);
-    finds("src/tool/de.mo", catalog + CODE);
+    String catalog = FileContentClassifier.decodeLatin1(table.array()) + "yes\0ja\0";
+    assertFileAccepted("src/tool/de.mo", catalog);
+    assertFileReported("src/tool/de.mo", catalog + INJECTED_CODE);
   }
 
   @Test
-  void notesOnlyStraysThatReachNothing() throws Exception {
-    both("setup.py", "run_all('examples'); exec(read('NEWS'))\n");
+  void toleratesUncommittedFileOnlyIfUnusedByBuild() throws Exception {
+    addToCommitAndRelease("setup.py", "run_all('examples'); exec(read('NEWS'))\n");
     for (String path : List.of("LICENSE", "docs/_build/search.js", "tests/old.py")) {
-      assertThat(accepts(path, CODE).notes()).singleElement().asString().endsWith(path);
+      assertThat(assertFileAccepted(path, INJECTED_CODE).notes())
+          .singleElement()
+          .asString()
+          .endsWith(path);
     }
     for (String path :
         List.of(
@@ -287,122 +303,129 @@ class ReleaseToCommitComparerTest {
             "m4/host.m4",
             ".cargo/config.toml",
             "MANIFEST.in")) {
-      finds(path, CODE);
+      assertFileReported(path, INJECTED_CODE);
     }
   }
 
   @Test
-  void onlyABuildConfirmsGeneratedCode() throws Exception {
-    both("src/tool/fast.pyx", "");
-    Outcome outcome = with("src/tool/fast.c", "/* Generated by Cython 3.0.0 */\n");
+  void acceptsGeneratedCodeOnlyIfReproducedByBuild() throws Exception {
+    addToCommitAndRelease("src/tool/fast.pyx", "");
+    ComparisonResult outcome =
+        compareWithFile("src/tool/fast.c", "/* Generated by Cython 3.0.0 */\n");
     assertThat(outcome.findings()).isEmpty();
-    assertThat(outcome.unchecked()).hasSize(1);
-    finds("src/tool/table.py", "table = 1");
-    withBuilds();
-    accepts("src/tool/table.py", "table = 1");
-    finds("src/tool/table.py", "table = 1\n" + CODE);
-    both("backend.py", "raise SystemExit(1)\n");
-    outcome = with("src/tool/table.py", "table = 1");
-    assertThat(isExplained(outcome)).isFalse();
+    assertThat(outcome.uncheckedFindings()).hasSize(1);
+    assertFileReported("src/tool/table.py", "table = 1");
+    enableBuilds();
+    assertFileAccepted("src/tool/table.py", "table = 1");
+    assertFileReported("src/tool/table.py", "table = 1\n" + INJECTED_CODE);
+    addToCommitAndRelease("backend.py", "raise SystemExit(1)\n");
+    outcome = compareWithFile("src/tool/table.py", "table = 1");
+    assertThat(isAccepted(outcome)).isFalse();
     assertThat(outcome.notes()).singleElement().asString().startsWith("could not build the commit");
   }
 
   @Test
-  void comparesAWheelWithTheCommitOrItsBuild() throws Exception {
-    withBuilds();
-    committed("tests/fixture.py", CODE);
-    wheel = true;
-    release.clear();
-    release.putAll(
+  void comparesWheelWithCommitWhenReleaseHasNoSdist() throws Exception {
+    enableBuilds();
+    addToCommit("tests/fixture.py", INJECTED_CODE);
+    isWheelRelease = true;
+    releaseFiles.clear();
+    releaseFiles.putAll(
         Map.of(
             "tool/__init__.py",
             "# one = 1\n",
-            INFO + "METADATA",
-            HEAD,
-            INFO + "WHEEL",
+            DIST_INFO + "METADATA",
+            BASE_METADATA,
+            DIST_INFO + "WHEEL",
             "Wheel-Version: 1.0\n",
-            INFO + "RECORD",
+            DIST_INFO + "RECORD",
             "tool/__init__.py,,\n"));
-    accepts("tool/table.py", "table = 1");
-    finds("tool/table.py", CODE);
-    builds = Optional.empty();
-    accepts("tool/__init__.py", "# one = 1\r\n");
+    assertFileAccepted("tool/table.py", "table = 1");
+    assertFileReported("tool/table.py", INJECTED_CODE);
+    rebuilder = Optional.empty();
+    assertFileAccepted("tool/__init__.py", "# one = 1\r\n");
     for (String path : List.of("tool/__init__.py", "tool/fixture.py", "hook.pth")) {
-      finds(path, CODE);
+      assertFileReported(path, INJECTED_CODE);
     }
-    assertThat(with(INFO + "METADATA", HEAD + "Requires-Dist: marker\n").unchecked()).hasSize(1);
-    assertThat(with(INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n").unchecked())
+    assertThat(
+            compareWithFile(DIST_INFO + "METADATA", BASE_METADATA + "Requires-Dist: marker\n")
+                .uncheckedFindings())
+        .hasSize(1);
+    assertThat(
+            compareWithFile(DIST_INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n")
+                .uncheckedFindings())
         .hasSize(1);
   }
 
   @Test
-  void notesChangedProseAndLocksThatNoBuildReads() throws Exception {
-    both("pyproject.toml", PROJECT + "readme = 'README.md'\n");
+  void toleratesChangedDocsAndLockFilesUnusedByBuild() throws Exception {
+    addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT + "readme = 'README.md'\n");
     for (String path : List.of("uv.lock", "docs/news.rst", "docs/conf.py", "README.md")) {
-      both(path, "old\n");
+      addToCommitAndRelease(path, "old\n");
     }
-    assertThat(accepts("uv.lock", "new\n").notes()).hasSize(1);
-    assertThat(accepts("docs/news.rst", "new\n").notes()).hasSize(1);
-    finds("docs/conf.py", CODE);
-    finds("README.md", CODE);
-    both("pyproject.toml", PROJECT + "[build-system]\nrequires = ['hatchling-locked']\n");
-    finds("uv.lock", CODE);
-    both("setup.py", "exec(read('docs/news.rst'))\n");
-    finds("docs/news.rst", CODE);
+    assertThat(assertFileAccepted("uv.lock", "new\n").notes()).hasSize(1);
+    assertThat(assertFileAccepted("docs/news.rst", "new\n").notes()).hasSize(1);
+    assertFileReported("docs/conf.py", INJECTED_CODE);
+    assertFileReported("README.md", INJECTED_CODE);
+    addToCommitAndRelease(
+        "pyproject.toml", PYPROJECT_CONTENT + "[build-system]\nrequires = ['hatchling-locked']\n");
+    assertFileReported("uv.lock", INJECTED_CODE);
+    addToCommitAndRelease("setup.py", "exec(read('docs/news.rst'))\n");
+    assertFileReported("docs/news.rst", INJECTED_CODE);
   }
 
   @Test
-  void comparesSubmodulesAtTheirPinnedCommit() throws Exception {
-    Path module = repository.resolve("project/vendor");
-    both("vendor/a.c", "int a;\n");
-    GitTestCommands.commitAll(module);
-    committed(
+  void comparesSubmoduleFilesWithPinnedSubmoduleCommit() throws Exception {
+    Path submodule = repository.resolve("project/vendor");
+    addToCommitAndRelease("vendor/a.c", "int a;\n");
+    GitTestCommands.commitAll(submodule);
+    addToCommit(
         "../.gitmodules",
         "[submodule \"v\"]\npath = project/vendor\nurl = https://github.com/project/vendor\n");
-    accepts("vendor/.git", "gitdir: ../.git/modules/vendor\n");
-    finds("vendor/.git", "gitdir: ../.git/modules/../../tests/hooks\n");
-    finds("vendor/a.c", CODE);
-    finds("vendor/configure", CODE);
-    committed("../.gitmodules", "");
-    assertThat(compare(release).obstacles()).hasSize(1);
+    assertFileAccepted("vendor/.git", "gitdir: ../.git/modules/vendor\n");
+    assertFileReported("vendor/.git", "gitdir: ../.git/modules/../../tests/hooks\n");
+    assertFileReported("vendor/a.c", INJECTED_CODE);
+    assertFileReported("vendor/configure", INJECTED_CODE);
+    addToCommit("../.gitmodules", "");
+    assertThat(compare(releaseFiles).obstacles()).hasSize(1);
   }
 
   @Test
-  void runsCythonWhereTheBuildDoesNot() throws Exception {
-    both("src/tool/fast.pyx", "one = 1\n");
-    withBuilds("");
-    String tools = folder.resolve("tools").toString();
-    python("-m", "pip", "install", "-q", "--no-compile", "--target", tools, "cython==3.1.4");
-    python(tools + "/cython.py", "src/tool/fast.pyx");
+  void runsCythonToVerifyPregeneratedCFile() throws Exception {
+    addToCommitAndRelease("src/tool/fast.pyx", "one = 1\n");
+    enableBuilds("");
+    String tools = tempDir.resolve("tools").toString();
+    runPython("-m", "pip", "install", "-q", "--no-compile", "--target", tools, "cython==3.1.4");
+    runPython(tools + "/cython.py", "src/tool/fast.pyx");
     Path output = repository.resolve("project/src/tool/fast.c");
     String code = Files.readString(output, ISO_8859_1);
     Files.delete(output);
-    accepts("src/tool/fast.c", code);
-    assertThat(with("src/tool/fast.c", code + "int marker;\n").unchecked())
-        .extracting(one -> one.fact().map(FindingHeadlineDetail::text))
+    assertFileAccepted("src/tool/fast.c", code);
+    assertThat(compareWithFile("src/tool/fast.c", code + "int marker;\n").uncheckedFindings())
+        .extracting(finding -> finding.headlineDetail().map(FindingHeadlineDetail::text))
         .containsExactly(Optional.of("Cython 3.1.4 gives other content"));
   }
 
-  private void python(String... arguments) throws Exception {
+  private void runPython(String... arguments) throws Exception {
     ProcessBuilder command =
         new ProcessBuilder("python3")
             .directory(repository.resolve("project").toFile())
             .redirectErrorStream(true);
     command.command().addAll(List.of(arguments));
     Process process = command.start();
-    String output = FileContentClassifier.text(process.getInputStream().readAllBytes());
+    String output = FileContentClassifier.decodeLatin1(process.getInputStream().readAllBytes());
     assertThat(process.waitFor()).as("%s", output).isZero();
   }
 
-  private void withBuilds() throws Exception {
-    withBuilds("--no-index\n");
+  private void enableBuilds() throws Exception {
+    enableBuilds("--no-index\n");
   }
 
-  private void withBuilds(String indexOptions) throws Exception {
-    both(
+  private void enableBuilds(String indexOptions) throws Exception {
+    addToCommitAndRelease(
         "pyproject.toml",
         "[build-system]\nrequires = []\nbuild-backend = 'backend'\nbackend-path = ['.']\n");
-    both(
+    addToCommitAndRelease(
         "backend.py",
         """
         import pathlib, tarfile, zipfile
@@ -419,8 +442,8 @@ class ReleaseToCommitComparerTest {
         """);
     BuildRequest request =
         BuildRequest.of(
-            Files.writeString(folder.resolve("r.txt"), indexOptions), folder.resolve("out"));
-    builds =
+            Files.writeString(tempDir.resolve("r.txt"), indexOptions), tempDir.resolve("out"));
+    rebuilder =
         Optional.of(
             service
                 .openRebuildSession(
@@ -432,148 +455,158 @@ class ReleaseToCommitComparerTest {
                 .getFirst());
   }
 
-  private void both(String path, String text) throws IOException {
-    committed(path, text);
-    release.put(path, text);
+  private void addToCommitAndRelease(String path, String text) throws IOException {
+    addToCommit(path, text);
+    releaseFiles.put(path, text);
   }
 
-  private void committed(String path, String text) throws IOException {
+  private void addToCommit(String path, String text) throws IOException {
     Path file = repository.resolve("project").resolve(path).normalize();
     Files.createDirectories(file.getParent());
-    if (text.startsWith(LINK)) {
-      Files.createSymbolicLink(file, Path.of(text.substring(LINK.length())));
+    if (text.startsWith(SYMLINK_PREFIX)) {
+      Files.createSymbolicLink(file, Path.of(text.substring(SYMLINK_PREFIX.length())));
     } else {
       Files.writeString(file, text);
     }
-    tree = Optional.empty();
+    commitTree = Optional.empty();
   }
 
-  private Outcome accepts(String path, String text) throws Exception {
-    Outcome outcome = with(path, text);
-    assertThat(isExplained(outcome)).as("%s", outcome).isTrue();
+  private ComparisonResult assertFileAccepted(String path, String text) throws Exception {
+    ComparisonResult outcome = compareWithFile(path, text);
+    assertThat(isAccepted(outcome)).as("%s", outcome).isTrue();
     return outcome;
   }
 
-  private VerificationFinding finds(String path, String text) throws Exception {
-    List<VerificationFinding> findings = with(path, text).findings();
+  private VerificationFinding assertFileReported(String path, String text) throws Exception {
+    List<VerificationFinding> findings = compareWithFile(path, text).findings();
     assertThat(findings)
         .as("%.400s", text)
-        .extracting(VerificationFinding::member)
+        .extracting(VerificationFinding::path)
         .containsExactly(path);
     return findings.getFirst();
   }
 
-  private Outcome with(String path, String text) throws Exception {
-    Map<String, String> files = new TreeMap<>(release);
+  private ComparisonResult compareWithFile(String path, String text) throws Exception {
+    Map<String, String> files = new TreeMap<>(releaseFiles);
     files.put(path, text);
     return compare(files);
   }
 
-  private Outcome compare(Map<String, String> texts) throws Exception {
-    if (tree.isEmpty()) {
+  private ComparisonResult compare(Map<String, String> contentByPath) throws Exception {
+    if (commitTree.isEmpty()) {
       GitTestCommands.commitAll(repository);
-      copy.close();
-      copy = newRun();
-      List<GitRefs.Ref> branches = copy.refs().branches();
-      copy.fetchHistory(branches);
-      tree =
-          copy.findCommit(branches.getFirst().commit())
-              .map(commit -> copy.openTree(commit, Optional.empty()));
+      clone.close();
+      clone = openFreshClone();
+      List<GitRefs.Ref> branches = clone.refs().branches();
+      clone.fetchHistory(branches);
+      commitTree =
+          clone
+              .findCommit(branches.getFirst().commit())
+              .map(commit -> clone.openTree(commit, Optional.empty()));
     }
-    Path archive = Files.createTempFile(folder, "", "");
+    Path archive = Files.createTempFile(tempDir, "", "");
     try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(archive)) {
       out.setLevel(0);
-      for (Map.Entry<String, String> file : texts.entrySet()) {
-        ZipArchiveEntry entry = new ZipArchiveEntry((wheel ? "" : "tool-1.0/") + file.getKey());
-        entry.setUnixMode(file.getValue().startsWith(LINK) ? 0120777 : 0100644);
+      for (Map.Entry<String, String> file : contentByPath.entrySet()) {
+        ZipArchiveEntry entry =
+            new ZipArchiveEntry((isWheelRelease ? "" : "tool-1.0/") + file.getKey());
+        entry.setUnixMode(file.getValue().startsWith(SYMLINK_PREFIX) ? 0120777 : 0100644);
         out.putArchiveEntry(entry);
-        out.write(file.getValue().replaceFirst("^" + LINK, "").getBytes(ISO_8859_1));
+        out.write(file.getValue().replaceFirst("^" + SYMLINK_PREFIX, "").getBytes(ISO_8859_1));
         out.closeArchiveEntry();
       }
     }
     ReleaseFilesWithGitBlobIds files =
         ReleaseFilesWithGitBlobIds.read(
-            wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive, service.store());
-    return builds.isPresent()
+            isWheelRelease ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip",
+            archive,
+            service.store());
+    return rebuilder.isPresent()
         ? ReleaseToCommitComparer.compare(
             RELEASE,
             files,
-            tree.orElseThrow(),
+            commitTree.orElseThrow(),
             "project",
-            List.of(builds.get()),
+            List.of(rebuilder.get()),
             ProjectConfig.NONE)
-        : ReleaseToCommitComparerFixture.compare(RELEASE, files, tree.orElseThrow(), "project");
+        : ReleaseToCommitComparerFixture.compare(
+            RELEASE, files, commitTree.orElseThrow(), "project");
   }
 
   @Test
-  void aGeneratedSetupPyVouchesForNothing() throws Exception {
+  void rejectsGeneratedSetupPyOptionsNotDeclaredInCommit() throws Exception {
     String project = "[build-system]\nbuild-backend = 'poetry.core.masonry.api'\n";
-    both("pyproject.toml", project);
+    addToCommitAndRelease("pyproject.toml", project);
     String script = "from setuptools import setup\n%s\nsetup(name='tool', description=\"%s\",)\n";
     String command = "entry_points = {'console_scripts': ['pip = tool:marker']}";
-    accepts("setup.py", script.formatted("package_dir = {'': 'src'}", ""));
-    UnaryOperator<String> passing =
+    assertFileAccepted("setup.py", script.formatted("package_dir = {'': 'src'}", ""));
+    UnaryOperator<String> scriptWithArgument =
         argument -> script.formatted("", "").replace(",)", ", " + argument + ")");
     for (String text : List.of(command, "scripts=['tests/pip']", "package_dir={'tool': 'tests'}")) {
-      finds("setup.py", passing.apply(text));
+      assertFileReported("setup.py", scriptWithArgument.apply(text));
     }
-    release.put("setup.py", script.formatted("", "src/ssl.py"));
-    finds("src/ssl.py", "__version__ = '1.0'\n");
-    both("pyproject.toml", project + "[tool.poetry.scripts]\npip = 'tool:marker'\n");
-    accepts("setup.py", passing.apply(command));
+    releaseFiles.put("setup.py", script.formatted("", "src/ssl.py"));
+    assertFileReported("src/ssl.py", "__version__ = '1.0'\n");
+    addToCommitAndRelease(
+        "pyproject.toml", project + "[tool.poetry.scripts]\npip = 'tool:marker'\n");
+    assertFileAccepted("setup.py", scriptWithArgument.apply(command));
   }
 
   @Test
-  void rewrittenSettingsGainNoComments() throws Exception {
-    both("pyproject.toml", PROJECT + "urls.a = 'page#top' # why\n");
-    both("setup.cfg", "[options]\nscripts =\n  bin/run\n");
-    accepts("pyproject.toml", PROJECT + "[project.urls]\na = \"page#top\"\n");
-    finds("pyproject.toml", PROJECT + "urls.a = 'page#top' # src/ssl.py\n");
-    finds("setup.cfg", release.get("setup.cfg") + "  # ,tests/pip\n");
+  void reportsCommentAddedToPyprojectOrSetupCfg() throws Exception {
+    addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top' # why\n");
+    addToCommitAndRelease("setup.cfg", "[options]\nscripts =\n  bin/run\n");
+    assertFileAccepted("pyproject.toml", PYPROJECT_CONTENT + "[project.urls]\na = \"page#top\"\n");
+    assertFileReported("pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top' # src/ssl.py\n");
+    assertFileReported("setup.cfg", releaseFiles.get("setup.cfg") + "  # ,tests/pip\n");
   }
 
   @Test
-  void whatBuildCodeImportsIsNoStray() throws Exception {
-    both("setup.py", "import os, examples.table\nfrom builder import steps\n");
-    both("setup.cfg", "[metadata]\nversion = attr: docs.conf.version\n");
-    both("builder/__init__.py", "");
-    both("builder/steps.py", "run_all('benchmarks')\n");
-    accepts("tests/old.py", CODE);
+  void reportsUncommittedFileThatBuildScriptImports() throws Exception {
+    addToCommitAndRelease("setup.py", "import os, examples.table\nfrom builder import steps\n");
+    addToCommitAndRelease("setup.cfg", "[metadata]\nversion = attr: docs.conf.version\n");
+    addToCommitAndRelease("builder/__init__.py", "");
+    addToCommitAndRelease("builder/steps.py", "run_all('benchmarks')\n");
+    assertFileAccepted("tests/old.py", INJECTED_CODE);
     for (String path : List.of("examples/__init__.py", "docs/__init__.py", "benchmarks/a.py")) {
-      finds(path, CODE);
+      assertFileReported(path, INJECTED_CODE);
     }
   }
 
   @Test
-  void whatAPatternOrAPlugInMayTakeIsNoStray() throws Exception {
+  void reportsUncommittedFileUsedByIncludePatternOrBuildPlugin() throws Exception {
     String hatch = "[build-system]\nbuild-backend = 'hatchling.build'\n";
-    both("pyproject.toml", hatch + "[tool.hatch.build]\ninclude = ['tool', '*.pyi']\n");
-    accepts(".yarnrc", CODE);
-    accepts("tests/a.py", CODE);
-    finds("tests/tool/a.py", CODE);
-    finds("tests/a.pyi", CODE);
-    both("pyproject.toml", hatch + "requires = ['hatch-jupyter-builder']\n");
-    finds(".yarnrc", CODE);
+    addToCommitAndRelease(
+        "pyproject.toml", hatch + "[tool.hatch.build]\ninclude = ['tool', '*.pyi']\n");
+    assertFileAccepted(".yarnrc", INJECTED_CODE);
+    assertFileAccepted("tests/a.py", INJECTED_CODE);
+    assertFileReported("tests/tool/a.py", INJECTED_CODE);
+    assertFileReported("tests/a.pyi", INJECTED_CODE);
+    addToCommitAndRelease("pyproject.toml", hatch + "requires = ['hatch-jupyter-builder']\n");
+    assertFileReported(".yarnrc", INJECTED_CODE);
   }
 
   @Test
-  void eggInfoCannotHideAMissingModule() throws Exception {
-    committed("src/tool/safe.py", "");
-    release.put(EGG + "PKG-INFO", HEAD);
-    assertThat(with(EGG + "top_level.txt", "other\n").findings())
-        .extracting(VerificationFinding::member)
+  void reportsMissingModuleDespiteForgedEggInfo() throws Exception {
+    addToCommit("src/tool/safe.py", "");
+    releaseFiles.put(EGG_INFO + "PKG-INFO", BASE_METADATA);
+    assertThat(compareWithFile(EGG_INFO + "top_level.txt", "other\n").findings())
+        .extracting(VerificationFinding::path)
         .containsExactly("src/tool/safe.py");
   }
 
   @Test
-  void aLargeChangedFileIsStillTheCommits() throws Exception {
-    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(FileTree.MOST_TEXT)).expected())
+  void reportsOversizedModifiedFileAsChangedRatherThanAdded() throws Exception {
+    assertThat(
+            assertFileReported(
+                    "src/tool/__init__.py", INJECTED_CODE + "#".repeat(FileTree.MAX_CONTENT_BYTES))
+                .existsInReference())
         .isTrue();
   }
 
-  private static boolean isExplained(Outcome outcome) {
+  private static boolean isAccepted(ComparisonResult outcome) {
     return outcome.obstacles().isEmpty()
         && outcome.findings().stream().allMatch(VerificationFinding::isNote)
-        && outcome.unchecked().isEmpty();
+        && outcome.uncheckedFindings().isEmpty();
   }
 }

@@ -16,15 +16,15 @@ import org.asaman.proof.model.MismatchOrFailureCause;
 import org.junit.jupiter.api.Test;
 
 /// The reference must cover what the code has.
-final class ManualTest {
+final class DocumentationCoverageTest {
   @Test
-  void everyRuleAndEveryCauseOfAFailureHasItsSection() throws IOException {
+  void documentsEveryFindingTypeAndFailureCause() throws IOException {
     String page = Files.readString(Path.of("docs/rules.md"));
 
     assertThat(
             Stream.of(
                     List.of(FindingType.values()),
-                    List.of(GitRepositoryCheckResult.Reason.values()),
+                    List.of(GitRepositoryCheckResult.ProblemReason.values()),
                     EnumSet.range(
                         MismatchOrFailureCause.NO_TOOLS, MismatchOrFailureCause.NO_ANSWER),
                     List.of(MismatchOrFailureCause.NOT_PROVEN, MismatchOrFailureCause.NOT_REBUILT))
@@ -33,21 +33,22 @@ final class ManualTest {
   }
 
   @Test
-  void thePageOfRulesHasTheTextsOfReports() throws IOException {
-    byte[] written = new ProcessBuilder("tools/rules").start().getInputStream().readAllBytes();
+  void keepsGeneratedRulesPageUpToDate() throws IOException {
+    byte[] generatedPage =
+        new ProcessBuilder("tools/rules").start().getInputStream().readAllBytes();
 
     assertThat(Path.of("docs/rules.md"))
         .as("run tools/rules > docs/rules.md")
         .usingCharset(StandardCharsets.UTF_8)
-        .hasContent(new String(written, StandardCharsets.UTF_8));
+        .hasContent(new String(generatedPage, StandardCharsets.UTF_8));
   }
 
   @Test
-  void everySettingIsNamed() throws IOException {
+  void documentsEverySetting() throws IOException {
     String pages =
         Files.readString(Path.of("docs/configuration.md"))
             + Files.readString(Path.of("docs/decisions.md"));
-    String readers =
+    String parserSources =
         Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
             + Files.readString(
                 Path.of("src/main/java/org/asaman/formats/config/PackageSettingsParser.java"))
@@ -56,10 +57,11 @@ final class ManualTest {
 
     assertThat(
             Pattern.compile("(?:rejectUnknownKeys\\(| TOP_LEVEL_KEYS =)([^;]*)")
-                .matcher(readers)
+                .matcher(parserSources)
                 .results()
-                .flatMap(keys -> Pattern.compile("\"([a-z -]+)\"").matcher(keys.group(1)).results())
-                .flatMap(keys -> Stream.of(keys.group(1).strip().split(" "))))
+                .flatMap(keysMatch ->
+                    Pattern.compile("\"([a-z -]+)\"").matcher(keysMatch.group(1)).results())
+                .flatMap(keysMatch -> Stream.of(keysMatch.group(1).strip().split(" "))))
         .hasSizeGreaterThan(40)
         .allSatisfy(key ->
             assertThat(
