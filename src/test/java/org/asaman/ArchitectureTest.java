@@ -44,15 +44,15 @@ import org.asaman.proof.policy.VerificationPolicyDecision;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Checks the program against the five layers of ARCHITECTURE.md, and to the rules of
-/// CONTRIBUTING.md that can be seen in class files.
+/// Checks the compiled classes against the five layers in ARCHITECTURE.md and the coding rules in
+/// CONTRIBUTING.md.
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
 
-  /// The packages that carry out a plan.
+  /// The Java packages that execute a build plan, as ArchUnit patterns.
   private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.lock"};
 
-  /// The program's own classes; the messages of protocols are generated.
+  /// All production classes of asaman, excluding generated protocol classes.
   private static final JavaClasses PRODUCTION_CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> location.contains("/org/asaman/"))
@@ -107,8 +107,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// The kinds are private to their package, and only planning asks a toolchain whether it is
-  /// hermetic.
+  /// Subclasses of [TargetSystem] must not be public. Code that runs builds must not check whether
+  /// a toolchain is hermetic, because that decision belongs to the build planner.
   @Test
   void hidesTargetSystemSubclassesFromBuildExecution() {
     assertThat(TargetSystem.class.getPermittedSubclasses())
@@ -249,7 +249,8 @@ class ArchitectureTest {
   void forbidsJdkCompressionOutsideServer() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT_PACKAGE + ".apps.serve") // what a server answers is not kept
+        .resideOutsideOfPackage(
+            ROOT_PACKAGE + ".apps.serve") // HTTP responses need not be reproducible.
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(
@@ -263,7 +264,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// The old commands convert one JSON format to another.
+  /// The `cli.legacy` package is exempt from this rule, because its commands convert one JSON
+  /// format to another.
   @Test
   void forbidsUntypedJsonInResultHandlingCode() {
     noClasses()
@@ -338,7 +340,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// The JSON also holds each stored result, so it reads more.
+  /// The JSON writer is exempt from this rule, because its output includes each full
+  /// [WheelVerificationResult].
   @Test
   void forbidsReportFormattersToUsePolicyOrRawResults() {
     noClasses()

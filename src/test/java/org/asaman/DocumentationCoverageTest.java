@@ -15,7 +15,8 @@ import org.asaman.proof.model.GitRepositoryCheckResult;
 import org.asaman.proof.model.MismatchOrFailureCause;
 import org.junit.jupiter.api.Test;
 
-/// The reference must cover what the code has.
+/// Checks that the pages in `docs/` cover every finding type, failure cause and setting that the
+/// code defines.
 final class DocumentationCoverageTest {
   @Test
   void documentsEveryFindingTypeAndFailureCause() throws IOException {

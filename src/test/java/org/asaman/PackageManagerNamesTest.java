@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Keeps the knowledge of each package manager in the files that are named after it.
+/// Checks that code specific to a package manager, such as Poetry or PDM, stays in the classes
+/// named after that package manager.
 class PackageManagerNamesTest {
   private static final Path SOURCE_ROOT = Path.of("src/main/java/org/asaman");
   private static final Pattern PACKAGE_MANAGER_NAME =
@@ -20,7 +21,8 @@ class PackageManagerNamesTest {
   private static final Pattern ADAPTER_CLASS_NAME =
       Pattern.compile("Poetry|Pdm|Pipenv|Pipfile|(Uv|Pip)\\w+Adapter");
 
-  /// The other classes whose code may name a manager, by reason.
+  /// The classes that may mention a package manager although they are not named after one. Each key
+  /// is the reason for the exemption.
   private static final Map<String, List<String>> EXEMPT_CLASSES_BY_REASON =
       Map.of(
           "registers the adapters",

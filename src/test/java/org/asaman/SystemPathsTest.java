@@ -21,13 +21,14 @@ import java.util.stream.StreamSupport;
 import org.asaman.apps.cli.Main;
 import org.junit.jupiter.api.Test;
 
-/// Nothing but the packages of the sandbox counts on the folders of Linux: the constants of all
-/// class files are looked through for paths that only Unix systems have.
+/// Checks that portable code does not hard-code Unix paths such as `/usr`, by scanning the string
+/// constants of every class file.
 class SystemPathsTest {
-  /// What runs on Linux alone.
+  /// The Java packages that run only on Linux, and so may hard-code Unix paths.
   private static final Set<String> LINUX_ONLY_PACKAGES = Set.of("sandbox", "rootfs");
 
-  /// The classes elsewhere that name such a path, and why they may.
+  /// Maps each class that may hard-code a Unix path to the reason why. Classes in
+  /// [#LINUX_ONLY_PACKAGES] need no entry.
   private static final Map<String, String> EXEMPTION_REASONS_BY_CLASS =
       new TreeMap<>(
           Map.ofEntries(
@@ -75,7 +76,8 @@ class SystemPathsTest {
               Map.entry("compare.ElfCompilerInfo", "where publishers keep crates"),
               Map.entry("compare.ElfSymbolAndStringComparer", "what published code may name")));
 
-  /// A path at the start of a word; `%s/home` and the like begin elsewhere.
+  /// Matches the start of an absolute Unix path, such as `/usr`. Does not match inside a longer
+  /// path, such as `%s/home`.
   private static final Pattern SYSTEM_PATH =
       Pattern.compile(
           "(?<![^\\s:;,='\"(\\[>])/(usr|etc|proc|bin|sbin|tmp|var|dev|sys|opt|lib|lib64|home|root|run"
@@ -105,7 +107,7 @@ class SystemPathsTest {
         .isEqualTo(EXEMPTION_REASONS_BY_CLASS.keySet());
   }
 
-  /// Returns the file name of a class, with the last part of its package.
+  /// Returns the last two elements of a class file's path, such as `http/CaCertificates.class`.
   private static Path getPackageAndFileName(Path classesDirectory, Path file) {
     Path path = classesDirectory.relativize(file);
     return path.subpath(path.getNameCount() - 2, path.getNameCount());
@@ -120,7 +122,8 @@ class SystemPathsTest {
         .containsExactlyInAnyOrder("/usr/bin/env", "PATH=/bin:\1");
   }
 
-  /// Names two system paths, and some texts that are none.
+  /// Sample input for the class file scan. Two of its strings contain system paths, and the others
+  /// only look similar.
   record Example(String name) {
     List<String> sampleStrings() {
       return List.of(

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Every input that `./check fuzz` begins with, and every one that it has found a fault with.
+/// Replays the fuzzing corpus in `src/test/fuzz`, which holds the seed inputs for `./check fuzz`
+/// and every input that has exposed a bug.
 class FuzzTest {
   private static final Path CORPUS_DIR = Path.of("src/test/fuzz");
 

@@ -29,8 +29,8 @@ import org.asaman.proof.compare.ElfSectionReaderFuzzTarget;
 import org.asaman.proof.machine.ElfEquivalenceFuzzTarget;
 import org.asaman.proof.project.ProjectBuildSettingsFuzzTarget;
 
-/// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
-/// with a problem.
+/// The parsers of untrusted input that the fuzzer tests. Each parser must either parse an input
+/// correctly or reject it with an expected exception.
 enum FuzzedParser {
   VERSION(data -> RequirementsParserFuzzTarget.compareWithPackaging("version", "v", data)),
   SPECIFIER(data -> RequirementsParserFuzzTarget.compareWithPackaging("spec", "s", data)),
@@ -82,13 +82,13 @@ enum FuzzedParser {
           .close()),
   SERVER_RESULT(data -> ActionResultTargetHolder.TARGET.read(data));
 
-  /// Reads, or throws what the user would be told.
+  /// A function that parses one fuzzer input, and throws an exception if the input is invalid.
   @FunctionalInterface
   private interface ParseFunction {
     void parse(byte[] data) throws IOException, InterruptedException, AttestationRejectedException;
   }
 
-  /// Where files lie that are to be read.
+  /// Holds a lazily created temporary directory for parsers that read their input from a file.
   private static final class TempDirectoryHolder {
     static final Path PATH = createDirectory();
 
@@ -119,7 +119,8 @@ enum FuzzedParser {
     this.parseFunction = parseFunction;
   }
 
-  /// Ends with an exception only if the data was neither read rightly nor refused.
+  /// Runs this parser on the input. Ignores ordinary parse errors, so that only a crash or a wrong
+  /// result reaches the fuzzer.
   void parseIgnoringExpectedErrors(byte[] data) throws InterruptedException {
     try {
       parseFunction.parse(data);
@@ -127,7 +128,7 @@ enum FuzzedParser {
         | IllegalArgumentException
         | AttestationRejectedException
         | IOException _) {
-      // Callers tell the user what is wrong.
+      // These exceptions are normal rejections of invalid input, which asaman reports to the user.
     }
   }
 

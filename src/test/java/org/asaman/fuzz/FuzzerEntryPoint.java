@@ -1,6 +1,7 @@
 package org.asaman.fuzz;
 
-/// What the fuzzer calls: the reader that the system property `reader` names.
+/// The fuzzer's entry point. Passes each input to the [FuzzedParser] named by the `reader` system
+/// property.
 public final class FuzzerEntryPoint {
   private static final FuzzedParser PARSER = FuzzedParser.valueOf(System.getProperty("reader"));
 

@@ -11,7 +11,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What Python makes of the same bytes: one process answers all questions.
+/// Sends fuzzer inputs to Python's reference parsers, such as `packaging`, pip and `tomli`, for
+/// comparison with asaman's parsers. One long-running Python process handles all requests.
 public final class PythonReferenceParserClient {
   private static final Path PYTHON_LIBRARIES_DIR = Path.of("target/oracle/fuzz").toAbsolutePath();
   private static final Process PYTHON_PROCESS = startReferenceParser();
@@ -50,7 +51,7 @@ public final class PythonReferenceParserClient {
     return processBuilder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
-  /// The answer to a question of one kind.
+  /// Sends the input to the named Python parser, such as `toml`, and returns the JSON response.
   public static synchronized JsonNode parse(String parserName, Object input) throws IOException {
     JsonMapper json = JsonMapper.shared();
     PYTHON_PROCESS

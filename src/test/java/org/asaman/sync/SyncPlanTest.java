@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Plans for the project that a release synced: two Pythons, an extra and a published wheel.
-/// Nothing is downloaded or built.
+/// Tests the actions that `asaman sync` plans, without downloading or building anything. The sample
+/// project was synced by a released asaman version, and has two Python versions, one extra and one
+/// binary-only package.
 final class SyncPlanTest {
   private static final String BUILD_LOCK_FILE = "uv.lock.build.toml";
   private static final String VERIFIED_FILE = "verified-uv.txt";

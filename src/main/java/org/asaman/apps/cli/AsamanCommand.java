@@ -6,7 +6,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/// `asaman` alone: says what it is for and which commands there are.
+/// The top-level `asaman` command, which prints the help when the user names no subcommand.
 @Command(
     name = "asaman",
     customSynopsis = "asaman COMMAND [OPTIONS]",

@@ -5,14 +5,15 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Initialises the slow libraries on another processor while the command line is read.
+/// Shortens startup by loading the JSON, TOML and hashing libraries on a background thread while
+/// the command line is parsed.
 final class BackgroundClassPreloader implements AutoCloseable {
   private final Thread thread =
       Thread.ofPlatform()
           .daemon()
           .name("preload")
           .uncaughtExceptionHandler(
-              (_, _) -> {}) // the command meets the same failure, and reports it
+              (_, _) -> {}) // The main thread hits and reports any load error later.
           .unstarted(BackgroundClassPreloader::initializeLibraries);
 
   BackgroundClassPreloader(boolean enabled) {
@@ -27,8 +28,8 @@ final class BackgroundClassPreloader implements AutoCloseable {
     var _ = TomlTableReader.parse("", "");
   }
 
-  /// Waits for the end, because two threads that initialise a library from different sides can
-  /// block each other.
+  /// Waits for the preload thread to finish. Two threads that initialize a library's classes in
+  /// different orders could otherwise deadlock.
   @Override
   public void close() {
     try {

@@ -54,16 +54,17 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Runs a command line and says how it ended: here alone are failures printed and become exit
-/// codes.
+/// Parses the command line and runs the selected command. Exceptions from the command are turned
+/// into an error message and an exit code.
 public final class CommandLineRunner implements LegacyCommandForwarder {
   private static final String HELP_ALL_OPTION = "--help-all";
 
-  /// What `asaman` itself takes; other options without a command are those of `asaman build`.
+  /// The options that `asaman` accepts without a subcommand. Any other leading option implies
+  /// `build`: `asaman -r FILE` runs `asaman build -r FILE`.
   private static final Set<String> TOP_LEVEL_OPTIONS =
       Set.of("-h", "--help", HELP_ALL_OPTION, "-V", "--version");
 
-  /// In the order of the help.
+  /// The factory for each subcommand name, in the order that `asaman --help` lists the subcommands.
   private static final Map<String, Supplier<ProgramCommand>> SUBCOMMANDS = new LinkedHashMap<>();
 
   static {
@@ -84,7 +85,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     SUBCOMMANDS.put("completion", CompletionCommand::new);
   }
 
-  /// What people type who know pip, uv or build, and what does that here.
+  /// Maps commands and options known from pip or uv to the asaman equivalent that the error message
+  /// suggests, such as `install` to `asaman sync`.
   private static final Map<String, String> SUGGESTED_REPLACEMENTS =
       Map.ofEntries(
           Map.entry("install", "asaman sync"),
@@ -189,7 +191,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     return console.execute(commandLine, arguments.toArray(String[]::new));
   }
 
-  /// The options that the project sets and the command line does not.
+  /// Returns the project's settings as extra arguments for the selected command. Options that the
+  /// user already passed are left out.
   private static List<String> readOptionsFromSettings(
       CommandLine commandLine, List<String> arguments) {
     try {
@@ -207,12 +210,14 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
             boolean isForOtherCommand =
                 (argument.startsWith("--output=")
                         && !(programCommand instanceof BuildCommand build && !build.release))
-                    // That setting is for builds: this command is there to renew the lock.
+                    // Ignore the `locked` setting for `asaman sync`, whose job is to update the
+                    // lock file.
                     || (argument.equals("--locked") && programCommand instanceof SyncCommand)
-                    // The date of the project's own builds says nothing about published wheels.
+                    // The `exclude-newer` setting is for the project's builds, not for verifying
+                    // published wheels.
                     || (argument.startsWith("--exclude-newer=")
                         && command.findOption("--sde") == null);
-            // A project that is being verified must not choose the compilers that prove it.
+            // A project under verification must not choose the mirror that supplies the compilers.
             boolean isUnsafe =
                 argument.startsWith("--toolchain-mirror=")
                     && command.findOption("--toolchain") == null;
@@ -223,7 +228,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
           })
           .toList();
     } catch (CommandLine.ParameterException _) {
-      return List.of(); // it is said when the command is to run
+      return List.of(); // The parse error is reported later, on execution.
     }
   }
 
@@ -235,13 +240,13 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
             help -> new CommandHelpFormatter(help.commandSpec(), showAllOptions).toString()));
   }
 
-  /// With all subcommands, as help and completion need it.
+  /// Creates the `asaman` parser with all subcommands, for help output and shell completion.
   static CommandLine createAsamanCommandLine(Console console) {
     return createAsamanCommandLine(console, SUBCOMMANDS.keySet());
   }
 
-  /// Reading the options of one command takes some milliseconds: only the one that is named is
-  /// made, or all where none is.
+  /// Creates the `asaman` parser with only the subcommands named in `arguments`, because each
+  /// subcommand adds milliseconds to startup. Adds all subcommands if `arguments` names none.
   private static CommandLine createAsamanCommandLine(
       Console console, Collection<String> arguments) {
     CommandLine commandLine = new AsamanCommand().createCommandLine(console);
@@ -319,7 +324,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     return ExitCode.USAGE;
   }
 
-  /// What a word is that no command knows, and what may have been meant.
+  /// Returns the usage error for an unknown command, option or argument, with a suggested
+  /// correction if possible.
   private static Problem.Usage describeUnknownArgument(UnmatchedArgumentException e, Hint hint) {
     String argument = e.getUnmatched().getFirst();
     boolean isOption = argument.startsWith("-");
@@ -359,7 +365,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       }
       case MachineSetupException setupError -> {
         int exitCode = reportFailure(setupError.error());
-        // A failed login must not look like a finding.
+        // Exit with 2 if the index fails, as on a bad login. Exit code 1 would blame a package.
         yield setupError.error().problem() instanceof Problem.IndexFailed
             ? ExitCode.USAGE
             : exitCode;
@@ -370,7 +376,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     };
   }
 
-  /// One line, and a file with all that a report needs.
+  /// Prints a one-line error and saves the stack trace to a temporary file for a bug report.
+  /// Returns the exit code for an internal error.
   int reportBug(Throwable e) {
     List<Hint> hints;
     try {

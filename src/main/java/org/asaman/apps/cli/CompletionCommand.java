@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
-/// `asaman completion`: the script that lets a shell complete `asaman` and `asaman-generate`.
+/// Implements `asaman completion`, which prints a shell completion script for `asaman` and
+/// `asaman-generate`.
 @Command(
     name = "completion",
     customSynopsis = "asaman completion bash|zsh",
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = "To use it in this session, run: source <(asaman completion bash)",
     exitCodeList = "0:the script is printed")
 final class CompletionCommand extends ProgramCommand {
-  /// One script serves both.
+  /// The supported shells. Bash and zsh get an identical completion script.
   enum Shell {
     BASH,
     ZSH;
@@ -31,12 +32,13 @@ final class CompletionCommand extends ProgramCommand {
     }
   }
 
-  /// Lines of picocli's script that offer no files for values of unknown types, and that change how
-  /// zsh completes the aliases of other commands.
+  /// Matches the lines to remove from picocli's completion script. These lines disable file name
+  /// completion or change how zsh completes unrelated aliases.
   private static final Pattern UNWANTED_SCRIPT_LINES =
       Pattern.compile("(?m)^.*(compopt \\+o default|COMPLETE_ALIASES$|alias ).*\n");
 
-  /// Bash splits `--option=value` into three words.
+  /// Shell code that makes `--option=value` complete like `--option value`. Bash would otherwise
+  /// treat the `=` as a separate argument.
   private static final String OPTION_EQUALS_VALUE_SNIPPET =
       """
         local at=$COMP_CWORD
@@ -44,7 +46,8 @@ final class CompletionCommand extends ProgramCommand {
         [ "${COMP_WORDS[at-1]}" != = ] || COMP_WORDS[at-1]=${COMP_WORDS[at-2]}
       """;
 
-  /// Zsh runs a file of `$fpath` when it completes the command for the first time.
+  /// Shell code that makes the first Tab press work in zsh. On that press, zsh only loads the
+  /// script from `$fpath`, so the script must call the completion function itself.
   private static final String ZSH_AUTOLOAD_SNIPPET =
       "[ \"${funcstack[1]-}\" != _asaman ] || _bash_complete -o default -F _complete_$service";
 

@@ -19,8 +19,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Lists the classes and lambdas for the JVM's class archive, when asaman itself is built. A list
-/// from a training run would need a network and a sandbox, and would differ each time.
+/// Generates the class list for the JVM's class data sharing (CDS) archive, which speeds up
+/// asaman's startup. This tool runs while asaman itself is built.
+///
+/// Classes are selected by name pattern. Recording a real run would need a network and a sandbox,
+/// and would not be reproducible.
 public final class JvmClassArchiveListGenerator {
   private static final Pattern ARCHIVED_CLASSES =
       Pattern.compile(
@@ -41,7 +44,8 @@ public final class JvmClassArchiveListGenerator {
 
   private JvmClassArchiveListGenerator() {}
 
-  /// Takes the file to write, then the program's jars or folders.
+  /// Writes the class list to the file `args[0]`. The remaining arguments are the jars or class
+  /// directories to scan.
   public static void main(String[] args) throws IOException {
     SortedSet<String> lines = new TreeSet<>();
     for (String module : List.of("java.base", "java.management", "jdk.management")) {
@@ -75,8 +79,8 @@ public final class JvmClassArchiveListGenerator {
     }
   }
 
-  /// In the form of `-XX:DumpLoadedClassList`. Otherwise each run generates a class for each
-  /// lambda.
+  /// Adds a line for each lambda of the class, in the format of `-XX:DumpLoadedClassList`. The JVM
+  /// then archives the lambda classes instead of generating them on every run.
   private static void addLambdas(String className, ClassModel model, Set<String> lines) {
     for (var entry : model.constantPool()) {
       if (entry instanceof InvokeDynamicEntry callSite

@@ -10,13 +10,13 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.MessagePrinter;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says
-/// which.
+/// The entry point of both `asaman` and `asaman-generate`. The system property `asaman.program`
+/// selects the program to run.
 public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
-    // Or Java drops the quotes in the arguments of other programs on Windows.
+    // Without this property, Java on Windows drops quotes from subprocess arguments.
     System.setProperty("jdk.lang.Process.allowAmbiguousCommands", "false");
     String programName = System.getProperty("asaman.program", "asaman");
     try {
@@ -33,7 +33,7 @@ public final class Main {
           "allow more open files with ulimit -n");
       System.exit(ExitCode.USAGE);
     } catch (VirtualMachineError e) {
-      // Java would exit with 1, which means a finding.
+      // An uncaught error would exit with 1, which asaman reserves for failed builds and checks.
       System.err.printf(
           MessagePrinter.FATAL_ERROR_FORMAT,
           "asaman ran out of memory or threads (" + e + ")",
@@ -42,7 +42,8 @@ public final class Main {
     }
   }
 
-  /// On Windows, Java loses what the system's code page lacks. So the launcher escapes it.
+  /// URL-decodes the arguments if the launcher encoded them. The Windows launcher encodes arguments
+  /// because Java loses characters outside the system code page.
   private static String[] decodeArguments(String[] rawArguments) {
     return Boolean.getBoolean("asaman.escaped")
         ? Stream.of(rawArguments)

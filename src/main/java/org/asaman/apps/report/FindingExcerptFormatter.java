@@ -13,7 +13,7 @@ import org.asaman.proof.model.ResultAndFindingFormatter;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The lines of a file that reports show with a finding.
+/// Formats the headlines and file excerpts that reports show for verification findings.
 final class FindingExcerptFormatter {
 
   private static final int MAX_UNGROUPED_FINDINGS = 3;
@@ -30,7 +30,8 @@ final class FindingExcerptFormatter {
     return formatFileName(finding) + " " + ResultAndFindingFormatter.describeFinding(finding);
   }
 
-  /// The lines that matter. Those of a diff say which side has them.
+  /// Returns the most relevant lines of the finding's file. In a diff, each line is labelled with
+  /// its side, such as `published` or `source`.
   static List<String> formatPreview(VerificationFinding finding, int maxLines) {
     List<FindingPreviewLineSelector.Line> lines =
         FindingPreviewLineSelector.selectLines(finding, maxLines);
@@ -49,7 +50,8 @@ final class FindingExcerptFormatter {
         .toList();
   }
 
-  /// The files that a short report shows. One stands for the others of its kind in its folder.
+  /// Groups findings of the same type and directory, so that a report can show one example for each
+  /// group. High-risk findings, such as modified code, are never grouped.
   static List<List<VerificationFinding>> groupByDirectory(List<VerificationFinding> findings) {
     return WheelsWithSameFindings.groupBy(
             findings.stream(),
@@ -91,7 +93,7 @@ final class FindingExcerptFormatter {
     return lines;
   }
 
-  /// Counts the files that a report leaves out.
+  /// Summarizes the files that a report omits, such as `and 5 more files in pkg/, 2 with code`.
   static String formatOmittedFiles(List<VerificationFinding> findings) {
     String commonDirectory =
         ArchiveMemberPaths.ancestorDirectories(findings.getFirst().path()).stream()
@@ -109,7 +111,8 @@ final class FindingExcerptFormatter {
         + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
   }
 
-  /// What fails without a finding may hold any code.
+  /// Returns the highest execution risk among the findings. An empty list yields `CODE`, because a
+  /// failure that names no file could involve executable code.
   static FileExecutionRisk highestRisk(List<VerificationFinding> findings) {
     return findings.stream()
         .map(VerificationFinding::executionRisk)

@@ -8,8 +8,10 @@ import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What a rule or cause means, and what to do. `tools/rules` writes docs/rules.md from the same
-/// file. The manual has no fixed address, so reports carry the text and name its place.
+/// The explanation and advice for one type of verification finding, read from `rules.json`.
+/// `tools/rules` generates `docs/rules.md` from that file too.
+///
+/// Reports embed this text because the manual has no stable URL.
 record FindingTypeDocumentation(String group, String meaning, String example, String advice) {
   private static final class LazyHolder {
     static final Map<String, FindingTypeDocumentation> DOCUMENTATION_BY_ID =

@@ -9,25 +9,28 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.evidence.SharedHtmlStylesheet;
 
-/// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.
+/// Renders a report as a self-contained HTML page. The page embeds the report's JSON and the
+/// JavaScript that displays it.
 public final class HtmlReportFormatter {
-  /// The characters of JSON that could end the element around it, or depend on an encoding.
+  /// Matches the characters to escape in JSON embedded in HTML: markup characters could close the
+  /// enclosing element, and non-ASCII characters depend on the encoding.
   private static final Pattern HTML_UNSAFE_CHARACTERS = Pattern.compile("[^\\x00-~]|[<>&]");
 
-  /// The parts of the script. Each builds on those before it.
+  /// The JavaScript files to embed in the page, in dependency order.
   private static final List<String> SCRIPT_RESOURCES =
       List.of("words.js", "elements.js", "stress.js", "verify.js", "page.js");
 
   private HtmlReportFormatter() {}
 
-  /// The page that shows a report.
+  /// Returns the HTML page for a report.
   ///
-  /// @param json what `--json` writes: verdicts, a comparison or reproductions
+  /// @param json the `--json` output of `asaman verify`, `asaman stress` or `asaman diff`
   public static String render(String json) {
     return renderPage(json, "none");
   }
 
-  /// The same page on a server, whose header has a search form.
+  /// Returns the HTML report page for `asaman serve`. The page's Content Security Policy allows the
+  /// search form to submit to the server.
   public static String renderForServer(String json) {
     return renderPage(json, "self");
   }
@@ -58,7 +61,8 @@ public final class HtmlReportFormatter {
             script);
   }
 
-  /// As a content security policy names an inline text.
+  /// Returns the `sha256-BASE64` value that allows an inline script or style in a Content Security
+  /// Policy.
   private static String computeCspHash(String text) {
     byte[] sha256 = Digest.newSha256().digest(text.getBytes(StandardCharsets.UTF_8));
     return "sha256-" + Base64.getEncoder().encodeToString(sha256);

@@ -16,13 +16,12 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reports as JSON: comparisons and verdicts. `program` is the name and version, such as `asaman
-/// 1.0.0`; every document ends with a line end.
+/// Formats the JSON reports of `asaman diff` and `asaman stress`, and provides JSON helpers for
+/// other reports.
 public final class JsonReportFormatter {
-  /// So many differences are told of one cause.
   private static final int MAX_DIFFERENCES_PER_CAUSE = 100;
 
-  /// Records are written with their own fields, in their own order.
+  /// Writes indented JSON, with record components in declaration order.
   private static final JsonMapper JSON_MAPPER =
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
@@ -42,7 +41,7 @@ public final class JsonReportFormatter {
     return JSON_MAPPER.writeValueAsString(document) + "\n";
   }
 
-  /// The same JSON, with escapes in place of the characters that a pattern matches.
+  /// Replaces each character of `json` that matches `characters` with a JSON Unicode escape.
   public static String escapeCharacters(String json, Pattern characters) {
     return characters
         .matcher(json)
@@ -50,7 +49,10 @@ public final class JsonReportFormatter {
             match.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
   }
 
-  /// A comparison, and the inputs in which the two builds differ.
+  /// Returns the JSON report of `asaman diff`, which lists the differences between two archives and
+  /// between their build inputs.
+  ///
+  /// @param programVersion the program name and version, such as `asaman 1.0.0`
   public static String formatDiffReport(
       String programVersion,
       ArchiveComparisonResult comparison,

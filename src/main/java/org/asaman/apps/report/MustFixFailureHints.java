@@ -6,11 +6,12 @@ import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Says what to do about the failures that nobody can accept.
+/// Suggests fixes for verification failures that `--accept` cannot waive, such as a quarantined
+/// package.
 public final class MustFixFailureHints {
   private MustFixFailureHints() {}
 
-  /// A line for each.
+  /// Returns a `cannot accept PACKAGE: ADVICE` line for each failure that `--accept` cannot waive.
   public static List<String> formatHints(VerificationReport report) {
     return report.failures().stream()
         .filter(group -> group.decision().violations().unacceptedViolations().isEmpty())

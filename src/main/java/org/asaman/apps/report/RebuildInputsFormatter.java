@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Says whose inputs were used for the wheels that `asaman build` made.
+/// Formats the summary lines that say where the inputs for rebuilding locally built wheels came
+/// from, such as the project's lock file or the wheel's build record.
 final class RebuildInputsFormatter {
   private RebuildInputsFormatter() {}
 

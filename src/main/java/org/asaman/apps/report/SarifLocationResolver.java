@@ -11,16 +11,16 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LineLocation;
 
-/// The lines that results point at. GitHub refuses a log with a result that has no file, and shows
-/// only files of the repository, named without links.
+/// Resolves the file and line that a SARIF result points to. GitHub requires a file for every
+/// result, and displays only paths inside the repository, with symbolic links resolved.
 ///
-/// @param root the repository, or else the folder where the command runs
-/// @param fallbackLocation stands in for what no file of the repository lists
+/// @param root the repository root, or the working directory if there is no repository
+/// @param fallbackLocation the location for results that have no file in the repository
 record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
   private static final List<String> PROJECT_FILES =
       List.of("pyproject.toml", "asaman.toml", "requirements.txt", "setup.py", "README.md");
 
-  /// A line of a file, relative to the root.
+  /// A file URI relative to the repository root, and a 1-based line number.
   record FileLocation(String uri, int line) {}
 
   static SarifLocationResolver forWorkingDirectory(Path directory) {
@@ -42,7 +42,8 @@ record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
             .orElse(new FileLocation(PROJECT_FILES.getFirst(), 1)));
   }
 
-  /// Empty if the repository has no such file.
+  /// Returns `location` relative to the repository root, or empty if the file is missing or outside
+  /// the repository.
   Optional<FileLocation> resolve(LineLocation location) {
     return locateInRepository(root, Path.of(location.file()), Math.max(1, location.line()));
   }
@@ -54,7 +55,8 @@ record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
         .map(uri -> new FileLocation(uri, line));
   }
 
-  /// Leaves out the log that is being written, and the `.git` file of a work tree.
+  /// Lists the entries of `directory` that could serve as the default location of a SARIF result.
+  /// Excludes `.git` and `.sarif` files, such as the report being written.
   private static List<Path> listFallbackFiles(Path directory) {
     return ExceptionTranslator.tryRead(() -> DirectoryLister.list(directory))
         .orElse(List.of())

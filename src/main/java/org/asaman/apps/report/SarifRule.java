@@ -7,7 +7,8 @@ import org.asaman.proof.model.GitRepositoryCheckResult;
 import org.asaman.proof.model.ResultAndFindingFormatter;
 import org.asaman.proof.model.VerificationFinding;
 
-/// What code scanning shows beside all results of one kind.
+/// A SARIF rule: the title, description and help that GitHub code scanning shows for one type of
+/// finding.
 record SarifRule(String id, String title, String description, String help) {
   static final SarifRule LOOSENED_SETTING =
       new SarifRule(
@@ -23,7 +24,8 @@ record SarifRule(String id, String title, String description, String help) {
     return create(
         findingType.toString(),
         switch (findingType) {
-          // Reports word these by the facts of each finding.
+          // These types need a generic description, because their usual message depends on the
+          // individual finding.
           case NEW_IN_UPDATE -> "The release can do something that the one before could not.";
           case OTHER_BUILDER -> "A file is different for another builder.";
           case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild gives other bytes.";
@@ -43,9 +45,9 @@ record SarifRule(String id, String title, String description, String help) {
             + ".");
   }
 
-  /// For a wheel as a whole.
+  /// Returns the rule for a failure of a whole wheel, as opposed to one file in the wheel.
   ///
-  /// @param label its result, such as `unknown`
+  /// @param label the wheel's verification result, such as `unknown`
   static SarifRule forResultLabel(VerificationResultLabel label) {
     return create(
         label.toString(), "The result is " + label + ", which your settings do not accept.");

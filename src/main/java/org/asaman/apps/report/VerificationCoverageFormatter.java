@@ -6,11 +6,12 @@ import java.util.Map;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.model.VerificationCoverage;
 
-/// Words what a verification left out.
+/// Describes the wheels, packages and files that a verification run skipped.
 final class VerificationCoverageFormatter {
   private VerificationCoverageFormatter() {}
 
-  /// A few words for each reason that applies, such as `3 wheels for other platforms`.
+  /// Returns a short description of the skipped items for each skip reason, such as `3 wheels for
+  /// other platforms`.
   static Map<VerificationCoverage.SkipReason, String> describeSkippedItems(
       VerificationCoverage coverage) {
     Map<VerificationCoverage.SkipReason, String> descriptions =

@@ -12,12 +12,13 @@ import org.asaman.proof.model.QuickCheckResult;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// What to do about some failures.
+/// The hints that a report prints after the verification failures.
 ///
-/// @param rebuildHint how to get a rebuild, if that may explain one
-/// @param repositoryHints settings that help with a repository
-/// @param ruleIds the ids of the rules and causes behind them, the worst first
-/// @param canAccept whether one can be accepted
+/// @param rebuildHint how to run a rebuild, if a rebuild might resolve a failure
+/// @param repositoryHints fixes for failed comparisons with a git repository
+/// @param ruleIds the IDs of the sections of `docs/rules.md` that explain the failures, most severe
+///   first
+/// @param canAccept whether `--accept` can waive at least one failure
 record VerificationFailureHints(
     Optional<Hint> rebuildHint, Set<Hint> repositoryHints, Set<String> ruleIds, boolean canAccept) {
   static final String ACCEPT_HINT =

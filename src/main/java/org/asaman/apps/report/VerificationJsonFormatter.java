@@ -30,7 +30,7 @@ import org.asaman.proof.policy.VerificationRunResult;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.asaman.proof.verify.WheelVerificationResultJson;
 
-/// A verification in the format `asaman/verify/1`.
+/// Formats a verification report as JSON with the schema `asaman/verify/1`.
 public final class VerificationJsonFormatter {
   private VerificationJsonFormatter() {}
 
@@ -80,7 +80,9 @@ public final class VerificationJsonFormatter {
     return JsonReportFormatter.serialize(document);
   }
 
-  /// @param wheels their places in the list of wheels
+  /// The JSON form of a group of wheels that failed with the same findings.
+  ///
+  /// @param wheels indexes into the report's top-level `wheels` array
   record FailureGroupJson(
       List<Integer> wheels,
       VerificationResultLabel outcome,
@@ -99,7 +101,12 @@ public final class VerificationJsonFormatter {
     }
   }
 
-  /// The findings that are not accepted, by their paths in `members`, `contents` and `repository`.
+  /// The file paths of a wheel's findings that the user has not accepted.
+  ///
+  /// @param members paths from the comparison with a rebuilt wheel
+  /// @param contents paths from the comparison with the sdist, without a build
+  /// @param repository paths from the comparison with the git commit
+  /// @param acceptable whether `--accept` can waive any of the findings
   record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
     static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {

@@ -11,11 +11,11 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.FindingPreviewLineSelector;
 import org.asaman.proof.model.VerificationFinding;
 
-/// A verification for a job summary or a comment. Untrusted text appears only in code spans and
-/// code blocks, where it makes no link, mention or HTML.
+/// Formats a verification report as Markdown, for a CI job summary or pull request comment.
+/// Untrusted text is always formatted as code, so that it cannot inject links, mentions or HTML.
 public final class VerificationMarkdownFormatter {
-  /// GitHub drops a job summary of more than 1 MiB. No wheel starts after this many characters, and
-  /// no block takes much more than half of them.
+  /// The report length after which no more failures are added, because GitHub drops job summaries
+  /// over 1 MiB. A single code block is limited to about half this length.
   private static final int SOFT_LIMIT_CHARS = 100_000;
 
   private static final int MAX_WHEELS = 40;
@@ -25,8 +25,6 @@ public final class VerificationMarkdownFormatter {
   private final StringBuilder output = new StringBuilder();
 
   private VerificationMarkdownFormatter() {}
-
-  /// Writes the report.
 
   public static String format(VerificationReport report) {
     VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
@@ -153,7 +151,8 @@ public final class VerificationMarkdownFormatter {
     return fence + " " + body + " " + fence;
   }
 
-  /// Renderers limit the length of a fence, so long runs of backticks are broken up.
+  /// Truncates a line and escapes control characters. Also breaks up long runs of backticks,
+  /// because Markdown renderers limit the length of the enclosing code fence.
   private static String sanitizeLine(String line) {
     return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");

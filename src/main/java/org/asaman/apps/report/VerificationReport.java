@@ -19,12 +19,14 @@ import org.asaman.proof.policy.PolicyDecisionStatus;
 import org.asaman.proof.policy.VerificationRunResult;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
-/// All that a verification has to say. Text, Markdown, SARIF, JSON, the page and the server only
-/// print it.
+/// The content of a verification report, shared by the text, Markdown, SARIF, JSON and HTML
+/// formats.
 ///
-/// @param summary the lines that say how the run went as a whole
-/// @param failures all that needs a look; what was found comes before what could not be checked
-/// @param repositoryComparisons a group for each comparison with a repository, the worst first
+/// @param summary the lines that summarize the whole run
+/// @param failures the failing wheels, with detected differences before wheels that could not be
+///   checked
+/// @param repositoryComparisons the results of comparing releases with their git repositories, most
+///   severe first
 public record VerificationReport(
     VerificationRunResult run,
     VerificationResultCounts counts,
@@ -56,8 +58,8 @@ public record VerificationReport(
         obsoleteAllowEntries);
   }
 
-  /// The failures as people read them: one for each release, but for those of
-  /// [#formatMissingSdistSummary].
+  /// Returns the failures for display, merged by release where possible. Omits the releases that
+  /// [#formatMissingSdistSummary] already lists.
   List<WheelsWithSameFindings> failuresByRelease() {
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
     return WheelsWithSameFindings.mergeByRelease(
@@ -66,7 +68,8 @@ public record VerificationReport(
             .toList());
   }
 
-  /// One line for the releases that have no sdist, if there are several.
+  /// Returns one line that lists the releases without an sdist, or empty if there are fewer than
+  /// two.
   Optional<String> formatMissingSdistSummary() {
     List<String> names =
         failures.stream()
@@ -86,13 +89,15 @@ public record VerificationReport(
         .filter(_ -> names.size() > 1);
   }
 
-  /// Whether its release has other wheels in the run, so that a report must name the file.
+  /// Returns true if the run checked several wheels of this wheel's release. A report must then
+  /// show the file name to tell the wheels apart.
   boolean hasOtherWheelsInRelease(DistributionFileId wheel) {
     return !wheel.filename().isEmpty()
         && counts.byRelease().getOrDefault(wheel.displayName(), 0L) > 1;
   }
 
-  /// A line for each verified release, with its repository and commit.
+  /// Returns one line for each release that matches its git repository, naming the repository and
+  /// commit.
   List<String> formatVerifiedReleases() {
     return repositoryComparisons.stream()
         .filter(group -> group.decision().status() == PolicyDecisionStatus.PASSES)
@@ -130,7 +135,7 @@ public record VerificationReport(
         .withCause(reason);
   }
 
-  /// What fails, with one report for each package, the worst first.
+  /// Returns a separate report for each failing package, most severe first.
   public List<VerificationReport> splitFailuresByPackage() {
     return WheelsWithSameFindings.groupBy(
             failures.stream().flatMap(group -> group.wheels().stream()),
@@ -142,9 +147,9 @@ public record VerificationReport(
         .toList();
   }
 
-  /// Everything that is known of one link.
+  /// The `--verbose` details of comparing one published file with its source.
   ///
-  /// @param referenceLabel what the published file was compared with
+  /// @param referenceLabel names the other side of the comparison: `rebuilt`, `source` or `commit`
   record ComparisonDetail(
       String title,
       String filename,

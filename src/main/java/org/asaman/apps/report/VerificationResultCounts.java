@@ -15,12 +15,12 @@ import org.asaman.proof.policy.PolicyDecisionStatus;
 import org.asaman.proof.policy.VerificationRunResult;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
-/// The figures of a run. A missing sdist, a release without a wheel and the stray files of an
-/// environment are no wheels.
+/// The wheel counts of a verification run. Results that are not about a wheel, such as a missing
+/// sdist, count only in `byRelease`.
 ///
-/// @param results how many wheels have each result
-/// @param screened how many were not rebuilt, and only screened
-/// @param byRelease how many results each release has, whether of wheels or not
+/// @param screened the number of wheels that were compared with their sdist without a rebuild
+/// @param results the number of wheels with each result
+/// @param byRelease the number of results for each release
 public record VerificationResultCounts(
     long wheels,
     long failing,
@@ -55,7 +55,8 @@ public record VerificationResultCounts(
         && !isNonPackageFailure(entry.result());
   }
 
-  /// Whether it stands for a generated file, or for installed files that belong to no package.
+  /// Returns true if the result is a failure that belongs to no package, such as an outdated
+  /// generated file or an unknown file in a virtual environment.
   static boolean isNonPackageFailure(WheelVerificationResult entry) {
     return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()

@@ -25,23 +25,26 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A verification as SARIF 2.1.0: a result for each file that needs a look, at the line that asks
-/// for its wheel.
+/// Formats a verification report as SARIF 2.1.0 for code scanning. Each finding becomes a result
+/// that points at the package's line in the lock or requirements file.
 public final class VerificationSarifFormatter {
   private static final int MAX_FILES_PER_FAILURE = 100;
   private static final int MAX_PREVIEW_LINES = 3;
   private static final int MAX_LINE_CHARS = 500;
 
-  /// GitHub shows this many, and refuses a file with five times as many.
+  /// GitHub displays at most 5,000 results, and rejects a SARIF file with more than 25,000.
   private static final int MAX_RESULTS = 5_000;
 
   private final List<Alert> alerts = new ArrayList<>();
   private final Map<String, Integer> fingerprintCounts = new HashMap<>();
   private final SarifLocationResolver locationResolver;
 
-  /// A result, with what its file can do. A setting has no such file.
+  /// A SARIF result with its rule.
+  ///
+  /// @param risk the execution risk of the affected file, or empty if the alert is about a setting
   private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode result) {
-    /// Settings come first: they are few, and nothing else tells of them.
+    /// Sorts alerts about loosened settings first, then the others by descending risk. Settings
+    /// must survive truncation, because they fail no run and would go unnoticed.
     static final Comparator<Alert> WORST_FIRST =
         Comparator.comparing((Alert alert) -> alert.risk.isPresent())
             .thenComparing(alert -> alert.risk.orElse(FileExecutionRisk.DATA));
@@ -51,10 +54,8 @@ public final class VerificationSarifFormatter {
     this.locationResolver = locationResolver;
   }
 
-  /// Writes the log.
-  ///
-  /// @param workingDirectory where the command runs; paths are relative to its repository, or else
-  ///   to it
+  /// Returns the report as a SARIF document. Paths are relative to the git repository that contains
+  /// `workingDirectory`, or to `workingDirectory` if there is no repository.
   public static String format(
       String programVersion, VerificationReport report, Path workingDirectory) {
     VerificationSarifFormatter formatter =
@@ -105,7 +106,8 @@ public final class VerificationSarifFormatter {
     return JsonReportFormatter.serialize(sarifLog);
   }
 
-  /// GitHub reads a severity only from the rule, so that has the one of its worst result.
+  /// Writes a rule's description into `node`. GitHub reads severity only from rules, so the rule
+  /// gets the severity of its worst alert.
   private static void putRuleDescription(ObjectNode node, Alert worstAlert) {
     SarifRule rule = worstAlert.rule();
     node.put("id", rule.id());
@@ -115,7 +117,8 @@ public final class VerificationSarifFormatter {
     worstAlert.risk().ifPresent(risk -> putSecuritySeverity(node, risk));
   }
 
-  /// GitHub calls these scores critical, high and low.
+  /// Sets the `security-severity` score for `risk`. GitHub displays 9.5 as critical, 8.0 as high
+  /// and 3.0 as low.
   private static void putSecuritySeverity(ObjectNode node, FileExecutionRisk risk) {
     node.putObject("properties")
         .put(
@@ -171,9 +174,12 @@ public final class VerificationSarifFormatter {
     }
   }
 
-  /// What one result tells of.
+  /// The content of one SARIF result.
   ///
-  /// @param distinguishingDetail tells apart the findings that one rule has for one member
+  /// @param member the path of the affected file in the archive, or the detail of a failure without
+  ///   a file
+  /// @param distinguishingDetail text that gives findings with the same rule and path different
+  ///   fingerprints
   private record AlertContent(
       String member,
       String distinguishingDetail,
@@ -202,7 +208,8 @@ public final class VerificationSarifFormatter {
           List.of());
     }
 
-    /// What fails without a finding may hold any code.
+    /// Creates the content for a failure that names no file. The risk is `CODE`, because executable
+    /// code cannot be ruled out.
     static AlertContent forGeneralFailure(String detail, String headline) {
       return new AlertContent(detail, "", FileExecutionRisk.CODE, headline, List.of());
     }
@@ -244,8 +251,10 @@ public final class VerificationSarifFormatter {
     alerts.add(new Alert(rule, Optional.of(content.risk()), result));
   }
 
-  /// GitHub reads only `primaryLocationLineHash`. Left to itself it hashes the line of the lock,
-  /// which all findings of a package share. Equal ones are numbered, as it does.
+  /// Sets the fingerprints that identify a result across runs, numbering duplicates as GitHub does.
+  ///
+  /// GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
+  /// which is equal for all findings of a package.
   private void putFingerprints(ObjectNode result, String findingHash, String distinguishingDetail) {
     String hash = hashParts(findingHash, distinguishingDetail);
     result
@@ -268,7 +277,8 @@ public final class VerificationSarifFormatter {
     physicalLocation.putObject("region").put("startLine", fileLocation.line());
   }
 
-  /// In a SARIF message, brackets make links and braces make placeholders.
+  /// Sets the level and message of `node`. Escapes brackets and braces, which SARIF treats as links
+  /// and placeholders.
   private static void putMessage(ObjectNode node, String level, List<String> lines) {
     String text =
         lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));

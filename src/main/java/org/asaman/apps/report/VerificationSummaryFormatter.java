@@ -42,7 +42,8 @@ import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// Writes the lines that say how a verification went as a whole.
+/// Formats the summary at the top of a verification report, such as how many wheels match and what
+/// was not checked.
 record VerificationSummaryFormatter(
     VerificationRunResult run, VerificationResultCounts counts, List<String> lines) {
   private static final int MAX_LISTED_CAPABILITIES = 12;
@@ -142,7 +143,8 @@ record VerificationSummaryFormatter(
         .forEach(this::addNewCapabilities);
   }
 
-  /// Without an sdist, only the tag shows that a wheel has machine code.
+  /// Adds lines that list the packages whose machine code was not checked. A wheel without an sdist
+  /// is assumed to contain machine code if it has a platform tag.
   private void addUncheckedMachineCode() {
     List<WheelVerificationResult> uncheckedWheels =
         allResults()
@@ -208,7 +210,8 @@ record VerificationSummaryFormatter(
     }
   }
 
-  /// Published wheels among the user's own are counted apart.
+  /// Adds the line with the result counts. Published wheels in a directory of locally built wheels
+  /// get a separate line.
   private void addTotals() {
     Map<Boolean, List<WheelWithPolicyDecisions>> entriesByIsPublished =
         run.evaluatedWheels().stream()
@@ -323,7 +326,8 @@ record VerificationSummaryFormatter(
         .collect(Collectors.joining());
   }
 
-  /// Whether `--machine-code` left a part of it unproven.
+  /// Returns true if `--machine-code` could not prove that all of the wheel's binaries come from
+  /// the source.
   private static boolean hasUnprovenMachineCode(WheelVerificationResult wheel) {
     return wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN)
         && (wheel.matchLevel() == WheelMatchLevel.COMPILED
@@ -418,7 +422,8 @@ record VerificationSummaryFormatter(
         "allowed: %s: %s (%s)".formatted(wheel.displayName(), label, allowEntry.reason()));
   }
 
-  /// Says which results come from others alone, and who disagrees with a good one.
+  /// Adds lines about trusted builders: how many wheels passed on their attestations alone, how
+  /// many lack confirmation, and which builders disagreed.
   private void addTrustedBuilderResults() {
     Set<String> agreeingBuilders = new TreeSet<>();
     int attestedOnlyCount = 0;
@@ -509,7 +514,8 @@ record VerificationSummaryFormatter(
             addLineIfAbsent("yanked: " + wheel.artifact().filename() + " (" + reason + ")"));
   }
 
-  /// What an updated package can newly do.
+  /// Lists the capabilities, such as network access, that a release has gained since the previous
+  /// version.
   private void addNewCapabilities(List<WheelVerificationResult> releaseWheels) {
     Set<String> headlines = new LinkedHashSet<>();
     releaseWheels.forEach(wheel ->
@@ -553,7 +559,8 @@ record VerificationSummaryFormatter(
                 && predicate.test(quickCheck));
   }
 
-  /// Adds a line with the number of wheels in place of `%s`, unless there are none.
+  /// Adds `template` with `%s` replaced by a count such as `3 wheels`. Adds nothing if `wheelCount`
+  /// is 0.
   private void addWheelCountLine(long wheelCount, String template) {
     if (wheelCount > 0) {
       lines.add(template.replace("%s", pluralize(wheelCount, "wheel")));

@@ -13,9 +13,10 @@ import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.ResultAndFindingFormatter;
 import org.asaman.proof.model.VerificationFinding;
 
-/// Prints a verification for a terminal: the summary, then each wheel that needs a look.
+/// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///
-/// @param linePrinter takes each line, and must make control characters visible
+/// @param linePrinter prints one line; it must escape control characters, because lines contain
+///   untrusted text
 public record VerificationTextFormatter(
     Consumer<String> linePrinter, boolean quiet, boolean verbose) {
   private static final int MAX_WHEELS = 40;
@@ -102,7 +103,8 @@ public record VerificationTextFormatter(
     }
   }
 
-  /// Names or counts every file that an exception would accept.
+  /// Prints the group's most severe findings and counts the rest, so that the user knows how many
+  /// files allowing the wheel would cover.
   private void printFindings(WheelsWithSameFindings group, String indent) {
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =
@@ -125,7 +127,7 @@ public record VerificationTextFormatter(
       }
       shownCount++;
     }
-    // The first line counts all files, and not those of its folder.
+    // The first group's headline has no per-directory count, so count its other files as omitted.
     List<VerificationFinding> omittedFindings =
         Stream.concat(
                 findingGroups.stream()

@@ -29,9 +29,10 @@ import org.asaman.proof.policy.VerificationPolicyDecision;
 import org.asaman.proof.policy.ViolationsByAcceptance;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
-/// Wheels of one release with the same decision and findings at one link. Reports show them once.
+/// A group of wheels from one release that have the same verification result and findings. Reports
+/// show the group as a single entry.
 ///
-/// @param findings the open findings, the worst first
+/// @param findings the findings that the user has not accepted, most severe first
 public record WheelsWithSameFindings(
     List<WheelWithPolicyDecisions> wheels,
     VerificationPolicyDecision<?> decision,
@@ -43,7 +44,7 @@ public record WheelsWithSameFindings(
           .thenComparing(group -> !group.firstResult().isAltered())
           .thenComparing(WheelsWithSameFindings::worstFinding, VerificationFinding.WORST_FIRST);
 
-  /// Keeps the order of the items.
+  /// Groups the items by key. Both the groups and their items keep the encounter order.
   static <T> Stream<List<T>> groupBy(Stream<T> items, Function<T, ?> keyExtractor) {
     Map<Object, List<T>> groups = new LinkedHashMap<>();
     items.forEach(
@@ -58,8 +59,8 @@ public record WheelsWithSameFindings(
         .map(WheelsWithSameFindings::of);
   }
 
-  /// One group for the wheels of a release, even if their findings differ. A finding that reads
-  /// like an earlier one is left out.
+  /// Merges groups with the same release and result label, and drops duplicate findings. Repository
+  /// comparisons and groups that need their own summary line stay separate.
   static List<WheelsWithSameFindings> mergeByRelease(List<WheelsWithSameFindings> groups) {
     return groupBy(
             groups.stream(),
@@ -137,7 +138,8 @@ public record WheelsWithSameFindings(
         findings);
   }
 
-  /// The outcome's own summary may name a file that is accepted by now.
+  /// Returns a one-line summary of the wheel's failure. The wheel's original summary is replaced
+  /// when it could name a finding that the user has accepted.
   private static String formatSummary(
       WheelVerificationResult wheel,
       ViolationsByAcceptance violations,
@@ -187,7 +189,8 @@ public record WheelsWithSameFindings(
         comparableFindings);
   }
 
-  /// What fails without a finding, such as a moved tag, may hold any code.
+  /// Returns the most severe finding, for sorting. A failure without findings, such as a moved git
+  /// tag, could hide any code and so ranks as a machine code finding.
   private VerificationFinding worstFinding() {
     List<VerificationFinding> candidates =
         findings.isEmpty() && repositoryResult().isEmpty()
@@ -224,7 +227,7 @@ public record WheelsWithSameFindings(
     return firstResult().requirementLocation();
   }
 
-  /// Whether there is no more to say than that the release has no sdist.
+  /// Returns true if the group's only problem is that the release has no sdist.
   boolean onlyLacksSdist() {
     return repositoryResult().isEmpty()
         && firstResult().hasCause(MismatchOrFailureCause.NO_SDIST)
@@ -233,7 +236,8 @@ public record WheelsWithSameFindings(
         && !isUnconfirmed();
   }
 
-  /// Says that the sdist has code that may explain the findings of a screen.
+  /// Returns a note that the sdist has a build hook, which may have generated the reported files.
+  /// Applies only to wheels that were checked without a rebuild.
   Optional<String> formatBuildHookNote() {
     return decision.remainingResult() instanceof QuickCheckResult quickCheck && !findings.isEmpty()
         ? quickCheck
@@ -249,18 +253,20 @@ public record WheelsWithSameFindings(
     return decision.status() == PolicyDecisionStatus.UNCONFIRMED;
   }
 
-  /// Whether the summary already names the first file and what is wrong with it.
+  /// Returns true if the summary starts with the headline of the first finding.
   boolean summaryNamesFirstFile() {
     return !findings.isEmpty()
         && summary.startsWith(FindingExcerptFormatter.formatHeadline(findings.getFirst()));
   }
 
-  /// Whether the summary says more than the files do.
+  /// Returns true if the summary has information that the list of findings lacks, so a report must
+  /// print both.
   boolean needsSummary() {
     return !summaryNamesFirstFile() || firstResult().votes().isPresent();
   }
 
-  /// What is left open, if the group is about the link to the commit.
+  /// Returns the result of the comparison with the git repository, without accepted findings.
+  /// Returns empty if this group compares wheels with their sdist instead.
   Optional<GitRepositoryCheckResult> repositoryResult() {
     return decision.remainingResult() instanceof GitRepositoryCheckResult repositoryResult
         ? Optional.of(repositoryResult)
@@ -271,21 +277,22 @@ public record WheelsWithSameFindings(
     return repositoryResult().map(GitRepositoryCheckResult::problems).orElse(List.of());
   }
 
-  /// The repository and commit, in words.
+  /// Returns a report line that names the compared git repository and commit, if any.
   Optional<String> formatRepositoryAndCommit() {
     return repositoryResult()
         .flatMap(GitRepositoryCheckResult::source)
         .map(commitSource -> "repository: " + commitSource.describe());
   }
 
-  /// That of the file that was compared; empty if it is unknown.
+  /// Returns the SHA-256 hash of the compared wheel or sdist, or an empty string if unknown.
   String sha256() {
     return repositoryResult()
         .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().sha256())
         .orElse(artifact().sha256());
   }
 
-  /// Names the first file and counts the others.
+  /// Returns the compared file's name, with a suffix such as `and 2 more wheels` if several wheels
+  /// were compared.
   String formatFileNames() {
     String otherWheelsSuffix =
         wheels.size() == 1

@@ -6,8 +6,9 @@ import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;
 import org.jdbi.v3.core.Jdbi;
 
-/// A step of the database from one version to the next: a file of `db/`. Flyway itself looks for
-/// such files only in folders and jars, and the installed program has neither.
+/// A Flyway schema migration that runs an SQL resource from `apps/serve/db/`. Flyway cannot
+/// discover these resources itself: it scans only directories and jars, and the installed program
+/// uses neither.
 record DatabaseMigration(int versionNumber, String name) implements JavaMigration {
   @Override
   public MigrationVersion getVersion() {

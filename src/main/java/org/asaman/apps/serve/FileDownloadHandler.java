@@ -17,10 +17,11 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Hands out files of the index, as far as the policy allows it.
+/// Serves downloads of wheels, sdists and wheel metadata. Under the strict policy, unverified
+/// wheels are refused with HTTP 403.
 ///
-/// @param verifiedPaths files of the store whose bytes were looked at: once is enough for many
-///   parts
+/// @param verifiedPaths the cached files whose hashes were already checked, so that range requests
+///   do not hash a file again
 record FileDownloadHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
@@ -66,7 +67,8 @@ record FileDownloadHandler(
         .findFirst();
   }
 
-  /// What a wheel needs, if the index has it, with the hash that it states.
+  /// Fetches a wheel's `.metadata` file (PEP 658) from the upstream index. Returns empty if the
+  /// file is unavailable or does not match the hash that the index lists.
   private Optional<byte[]> fetchMetadata(DistributionFile file) {
     return file.metadataHash()
         .flatMap(hash ->
@@ -109,7 +111,8 @@ record FileDownloadHandler(
       cachedDigest.ifPresent(store::indexBySha256);
     }
     if (cachedDigest.isEmpty() && policy == UnverifiedWheelServingPolicy.STRICT) {
-      // Not a byte goes out that is not checked.
+      // Under the strict policy, download the whole file and check its hash before sending any
+      // bytes.
       cachedDigest = Optional.of(index.downloadPinned(project, file, store));
     }
     if (cachedDigest.isPresent()) {
@@ -131,7 +134,7 @@ record FileDownloadHandler(
     }
   }
 
-  /// What a status line can hold.
+  /// Converts `text` to an HTTP reason phrase: printable ASCII only, and limited in length.
   private static String toReasonPhrase(String text) {
     String asciiText = text.replaceAll("[^ -~]+", " ");
     return asciiText.substring(0, Math.min(asciiText.length(), MAX_REASON_PHRASE_CHARS));

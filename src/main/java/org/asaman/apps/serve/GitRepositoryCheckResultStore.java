@@ -7,13 +7,14 @@ import java.util.Optional;
 import org.asaman.proof.model.GitRepositoryCheckResult;
 import org.asaman.proof.verify.GitRepositoryCheckResultJson;
 
-/// The comparisons with repositories in the server's database.
+/// Stores the results of comparing releases with their Git repositories in the server's database.
 record GitRepositoryCheckResultStore(SqlStatementRunner database) {
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
   private static final String REQUEUE_SQL_PREFIX =
       "update wheel set state = 'queued', attempts = 0, due = :due where state in ('done', 'built') and ";
 
-  /// Replaces the outcome of a file, if it is still this worker's.
+  /// Saves the result of the Git repository check for a wheel. Does nothing if the wheel is no
+  /// longer assigned to the worker.
   void saveResult(
       WheelVerificationRow wheel, String workerId, Optional<GitRepositoryCheckResult> checkResult) {
     String json = checkResult.map(GitRepositoryCheckResultJson::serializeWithoutDiffs).orElse("");
@@ -22,12 +23,13 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
         Map.of("json", json, "sha256", wheel.sha256(), "worker", workerId));
   }
 
-  /// Queues the files that were verified without their repository. Their results stay.
+  /// Requeues the finished files that have not been compared with their Git repository. Existing
+  /// verification results are kept.
   void queueUnchecked() {
     database.update(REQUEUE_SQL_PREFIX + "repository = ''", Map.of("due", 0));
   }
 
-  /// Queues a file whose code host did not answer.
+  /// Requeues a wheel to be checked again after a delay, because its Git host did not respond.
   void scheduleRetry(WheelVerificationRow wheel) {
     long dueEpochSeconds = Instant.now().plus(RETRY_DELAY).getEpochSecond();
     database.update(

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Ways to answer a request.
+/// Sends text, files, redirects and errors as HTTP responses.
 final class HttpResponseSender {
   static final String OCTET_STREAM_TYPE = "application/octet-stream";
   private static final Pattern RANGE_HEADER_PATTERN =
@@ -22,9 +22,9 @@ final class HttpResponseSender {
 
   private HttpResponseSender() {}
 
-  /// Says in a line that something went wrong.
+  /// Sends an error status with a one-line plain-text message.
   static void sendError(ServerResponse response, Status status, String message) {
-    // What was meant for another answer.
+    // Remove headers that the handler may have set for a successful response.
     response.headers().remove(HeaderNames.CONTENT_LENGTH);
     response.headers().remove(HeaderNames.ETAG);
     response.status(status);
@@ -41,7 +41,10 @@ final class HttpResponseSender {
     response.status(status).header(HeaderNames.LOCATION, location).send();
   }
 
-  /// Whether a client says that it has this already; then that is the answer.
+  /// Sets the ETag header, and sends 304 Not Modified if the request's `If-None-Match` header
+  /// contains that ETag.
+  ///
+  /// @return true if the 304 response was sent
   static boolean sendNotModifiedIfCached(
       ServerRequest request, ServerResponse response, String etag) {
     response.header(HeaderNames.ETAG, etag);
@@ -54,7 +57,7 @@ final class HttpResponseSender {
     return etagMatches;
   }
 
-  /// Sends a file, or the part of it that is asked for.
+  /// Sends a file, or only the bytes that the request's `Range` header selects.
   static void sendFile(Path path, ServerRequest request, ServerResponse response)
       throws IOException {
     try (FileChannel file = FileChannel.open(path)) {

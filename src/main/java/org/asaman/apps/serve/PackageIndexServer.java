@@ -45,7 +45,8 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.policy.VerificationPolicy;
 import org.asaman.proof.verify.WheelVerificationResultJson;
 
-/// An index for pip and others that says of each wheel whether it is proven to match its source.
+/// The HTTP server behind `asaman serve`. It proxies a package index for installers such as pip,
+/// and reports whether each wheel matches its source.
 public final class PackageIndexServer implements AutoCloseable {
   private static final Duration RELEASE_POLL_INTERVAL = Duration.ofHours(1);
   private static final Duration IDLE_CONNECTION_TIMEOUT = Duration.ofMinutes(1);
@@ -59,25 +60,26 @@ public final class PackageIndexServer implements AutoCloseable {
   private final Thread releasePoller;
   private final WebServer server;
 
-  /// Where it listens.
+  /// The host, port and TLS files that the server listens with.
   ///
-  /// @param certificate for TLS, with its key in the second file
+  /// @param certificate the PEM certificate file; empty for plain HTTP
+  /// @param privateKey the PEM key file; empty if the key is in the certificate file
   public record ListenOptions(
       String host, int port, Optional<Path> certificate, Optional<Path> privateKey) {}
 
-  /// What is good enough, and what becomes of the rest.
+  /// The settings that decide which wheels pass verification, and how the server treats wheels that
+  /// do not pass.
   public record PolicyOptions(
       UnverifiedWheelServingPolicy servingPolicy,
       WheelMatchLevel requiredMatchLevel,
       VerificationConfig config) {}
 
-  /// What it works with.
+  /// The services and settings that the server needs to run.
   ///
-  /// @param upstreamIndex the one behind this one
-  /// @param attestationDirectory the folder of signed results
-  /// @param programNameAndVersion its name and version
-  /// @param workerCount how many wheels are verified at once
-  /// @param logSink takes a line of JSON for whatever happens
+  /// @param upstreamIndex the package index that the server proxies
+  /// @param attestationDirectory the directory of signed verification results
+  /// @param workerCount the number of wheels verified concurrently
+  /// @param logSink receives one line of JSON per event
   public record Dependencies(
       WheelVerificationDatabase database,
       ServerJobExecutor jobExecutor,
@@ -89,7 +91,7 @@ public final class PackageIndexServer implements AutoCloseable {
       InstantSource clock,
       Consumer<String> logSink) {}
 
-  /// Listens at once, and verifies what is in the queue.
+  /// Starts listening for requests, and starts the background workers that verify queued wheels.
   public PackageIndexServer(
       ListenOptions listenOptions, PolicyOptions policyOptions, Dependencies dependencies) {
     ServerEventLogger log = new ServerEventLogger(dependencies.logSink());
@@ -203,8 +205,9 @@ public final class PackageIndexServer implements AutoCloseable {
                 new TlsCertificateAndKeyFiles(
                         certificate, listenOptions.privateKey().orElse(certificate))
                     .loadTlsConfig()));
-    // Helidon does not say why it cannot listen, or that it cannot. The probe only binds: if it
-    // listened, a client that waits for the port would connect to it and be dropped.
+    // Test the port first, because Helidon does not report a failure to listen. The probe socket
+    // only binds: if it listened, a client waiting for the port could connect to the probe and be
+    // dropped.
     try (Socket probe = new Socket()) {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(listenOptions.host(), listenOptions.port()));
@@ -223,7 +226,8 @@ public final class PackageIndexServer implements AutoCloseable {
     return config.build().start();
   }
 
-  /// Leaves files for all else: without any, it would stop listening.
+  /// Returns a connection limit that leaves at least a quarter of the file descriptors free. The
+  /// server would stop listening if it ran out of descriptors.
   private static int computeConnectionLimit() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
         ? (int) Math.min(MAX_CONNECTIONS, system.getMaxFileDescriptorCount() / 4 * 3)
@@ -234,7 +238,8 @@ public final class PackageIndexServer implements AutoCloseable {
     return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
   }
 
-  /// A web page could call this machine by a name of its own, and read what only its user may.
+  /// Rejects requests whose `Host` header is not a loopback host. This guards against DNS
+  /// rebinding, where a web page reads a local server through the page's own domain name.
   private static void requireLoopbackHostHeader(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
     String host = request.headers().first(HeaderNames.HOST).orElse("").replaceFirst(":\\d*$", "");
@@ -248,8 +253,10 @@ public final class PackageIndexServer implements AutoCloseable {
     }
   }
 
-  /// Closes the connection where the client asks for it: Helidon 4.5.0 only says so. And after an
-  /// answer to HEAD, for then it sends a body that nobody reads.
+  /// Closes the connection after a HEAD request or a request with `Connection: close`.
+  ///
+  /// This works around two faults of Helidon 4.5.0: it sends a body in reply to HEAD, and it
+  /// acknowledges `Connection: close` without closing.
   private static void closeConnectionIfNeeded(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
     boolean isHeadRequest = request.prologue().method().equals(Method.HEAD);
@@ -267,32 +274,34 @@ public final class PackageIndexServer implements AutoCloseable {
     HttpRules _ = rules.route(GET_OR_HEAD, PathMatchers.create(path), handler);
   }
 
-  /// Whether it still listens.
   public boolean isRunning() {
     return server.isRunning();
   }
 
-  /// Where it listens.
+  /// Returns the TCP port that the server listens on.
   public int port() {
     return server.port();
   }
 
   private void sendHealthStatus(ServerResponse response) {
-    long pendingCount = database.countPending(); // fails where the database does
+    long pendingCount = database.countPending(); // Throws if the database is down.
     HttpResponseSender.sendText(response, "text/plain", "ok, " + pendingCount + " in the queue\n");
   }
 
-  /// Queues the files that installers here could take, and gives their hashes.
+  /// Queues a dependency's files for verification, and returns their SHA-256 hashes. Only files
+  /// that are installable on the server's platform are queued.
   public List<String> enqueue(DependencyToVerify dependency, int priority) {
     return catalog.enqueue(dependency, priority);
   }
 
-  /// The same for the newest release that a requirement allows.
+  /// Queues the newest release that satisfies a requirement for verification. Returns the SHA-256
+  /// hashes of the queued files.
   public List<String> enqueue(Requirement requirement, int priority) {
     return catalog.enqueueNewestRelease(requirement.name(), requirement.specifier(), priority);
   }
 
-  /// Looks for new releases of all that is known.
+  /// Once an hour, trims the disk cache and checks all known projects for new releases. Runs until
+  /// interrupted.
   private void pollForNewReleases(DiskCacheStore cache, ServerEventLogger log) {
     try {
       while (true) {
@@ -309,7 +318,7 @@ public final class PackageIndexServer implements AutoCloseable {
         }
       }
     } catch (InterruptedException _) {
-      // The server ends.
+      // The server is shutting down.
     }
   }
 
@@ -320,9 +329,9 @@ public final class PackageIndexServer implements AutoCloseable {
     workers.close();
   }
 
-  /// Hands out what is in a folder.
+  /// Serves the files of a directory over HTTP.
   ///
-  /// @param urlPrefix its path on this server
+  /// @param urlPrefix the URL path under which the files appear, such as `logs/`
   record StaticFileHandler(Path root, String urlPrefix) {
     boolean exists(String path) {
       return Files.exists(root.resolve(path));

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// What is known of a project's releases, the newest first.
+/// The verification status of a project's wheels, ordered from the newest version to the oldest.
 public record ProjectVerificationStatus(String name, List<WheelVerificationRow> wheels) {
   private static final String MATCHES_SOURCE_SUFFIX = " matches its source";
 
@@ -21,13 +21,14 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
             .toList());
   }
 
-  /// Whether all of its newest release matches.
+  /// Returns true if the project's newest release has been verified and matches its source.
   public boolean newestReleaseMatches() {
     return !wheels.isEmpty()
         && formatSummary().equals(wheels.getFirst().version() + MATCHES_SOURCE_SUFFIX);
   }
 
-  /// How it stands, such as `2.4 differs; 2.3 matches its source`.
+  /// Returns a one-line status of the project, such as `2.4: differs; 2.3 is the last that matches
+  /// its source`.
   public String formatSummary() {
     List<WheelVerificationRow> wheelsWithResult =
         wheels.stream().filter(wheel -> wheel.result().isPresent()).toList();
@@ -37,7 +38,8 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
     WheelVerificationRow newest =
         wheelsWithResult.stream()
             .filter(wheel -> wheel.version().equals(wheelsWithResult.getFirst().version()))
-            // A wheel for another system says nothing of this one.
+            // Pick the worst result. UNKNOWN ranks lowest, because the wheel may just be for
+            // another platform.
             .max(
                 Comparator.comparing(
                     wheel -> wheel.result().filter(result -> result != WheelMatchLevel.UNKNOWN),

@@ -25,8 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The same as the pages, for programs, as `/openapi.json` describes it. Who changes something
-/// needs a token.
+/// Serves the JSON API that `/openapi.json` describes. Requests that modify data need a bearer
+/// token.
 record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog catalog) {
   private static final int MAX_LIST_ITEMS = 1000;
   private static final int MAX_BODY_BYTES = 10_000;
@@ -82,7 +82,8 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     sendJson(response, state.toString());
   }
 
-  /// The latest results, or only those of one kind.
+  /// Sends the most recently verified wheels as JSON, filtered by the `result` query parameter if
+  /// present.
   private void sendWheelList(ServerRequest request, ServerResponse response) {
     Optional<String> resultParameter = request.query().first("result").asOptional();
     Optional<WheelMatchLevel> result =
@@ -142,7 +143,10 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     }
   }
 
-  /// @param updateWheel takes the hash of a wheel, and says whether it found that wheel
+  /// Creates a handler that updates the wheel named in the URL, and responds with 204 on success or
+  /// 404 otherwise.
+  ///
+  /// @param updateWheel takes the wheel's SHA-256, and returns true if the wheel was updated
   private static Handler createWheelUpdateHandler(Predicate<String> updateWheel) {
     return (request, response) -> {
       if (updateWheel.test(request.path().pathParameters().get("sha256"))) {
@@ -192,7 +196,7 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     }
   }
 
-  /// Only for who has the token.
+  /// Wraps a handler so that requests without a valid bearer token get 401 Unauthorized.
   private Handler requireToken(Handler handler) {
     return (request, response) -> {
       String authorization = request.headers().first(HeaderNames.AUTHORIZATION).orElse("");

@@ -4,8 +4,8 @@ import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Where a client reaches this server, also through a proxy. Others may have made it up, so it is
-/// only shown to this client.
+/// The server's base URL as one client sees it, possibly through a proxy. The URL comes from
+/// request headers, which can be forged, so never show it to other clients.
 record ServerBaseUrl(String url) {
   static ServerBaseUrl of(ServerRequest request) {
     boolean isHttps =
@@ -25,12 +25,12 @@ record ServerBaseUrl(String url) {
         (isHttps ? "https://" : "http://") + host.replaceAll("[^A-Za-z0-9.:\\[\\]-]", ""));
   }
 
-  /// What installers are given.
+  /// Returns the URL to pass to pip or uv as `--index-url`.
   String simpleIndexUrl() {
     return url + "/simple/";
   }
 
-  /// Where more is said of a project, to follow a reason.
+  /// Returns the URL of a project's status page in parentheses, for appending to a message.
   String formatProjectLinkSuffix(ProjectName project) {
     return " (" + url + "/project/" + project + ")";
   }

@@ -13,9 +13,7 @@ import java.util.function.Consumer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What happens, as a line of JSON each, and how often.
-///
-/// @param responseCountsByStatus how many requests were answered, by status
+/// Logs each server event as one line of JSON, and counts responses by HTTP status code.
 record ServerEventLogger(
     Consumer<String> logSink, Map<Integer, AtomicLong> responseCountsByStatus) {
 
@@ -30,7 +28,8 @@ record ServerEventLogger(
         .put("event", eventName);
   }
 
-  /// Passes on a request, and writes down what came of it.
+  /// Passes a request down the filter chain, then logs the request with its response status and
+  /// duration.
   void request(FilterChain chain, RoutingRequest request, RoutingResponse response) {
     long startNanos = System.nanoTime();
     try {
@@ -50,7 +49,7 @@ record ServerEventLogger(
     }
   }
 
-  /// Somebody took a file that is not proven.
+  /// Logs that a client downloaded a file that has not passed verification.
   void logUnverifiedDownload(String filename, String reason) {
     logSink.accept(createEvent("unproven").put("file", filename).put("why", reason).toString());
   }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// What the first page shows.
+/// The data shown on the server's home page.
 ///
-/// @param indexUrl that installers are given
+/// @param indexUrl the URL to pass to pip or uv as `--index-url`
 public record ServerHomePageModel(
     String indexUrl,
     Map<WheelMatchLevel, Long> resultCounts,
@@ -19,10 +19,11 @@ public record ServerHomePageModel(
   private static final int CHART_WIDTH = 600;
   private static final int CHART_HEIGHT = 80;
 
-  /// How many wheels were done at the end of a day.
+  /// Running totals at the end of a day: how many wheels had been checked, and how many of them
+  /// matched their source.
   public record DailyTotal(LocalDate date, long wheelCount, long matchingCount) {}
 
-  /// The share that matches, day by day, as points of a line.
+  /// Returns the SVG polyline points for a chart of the percentage of matching wheels over time.
   public String formatTrendPoints() {
     StringBuilder points = new StringBuilder();
     for (int i = 0; i < dailyTotals.size(); i++) {
@@ -34,7 +35,8 @@ public record ServerHomePageModel(
     return points.toString().strip();
   }
 
-  /// The same for those who do not see it.
+  /// Describes the trend chart for screen readers: the percentage of matching wheels on the first
+  /// day and on the last day.
   public String formatTrendAltText() {
     return formatMatchPercentage(dailyTotals.getFirst())
         + " on "

@@ -9,22 +9,22 @@ import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.proof.model.GitRepositoryCheckResult;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// The work that a server hands to the verifier and the build engine.
+/// Verifies and builds wheels on behalf of the package index server.
 public interface ServerJobExecutor {
-  /// What installers on this system install for.
+  /// Returns the Python version for which the server selects wheels.
   Version pythonVersion();
 
-  /// The wheels that an installer on this system could take, or the source distribution.
+  /// Returns the dependency's wheels that are installable on this platform, or its sdist if there
+  /// are none.
   List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency);
 
   WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException;
 
-  /// Builds the wheel of a source distribution.
-  ///
-  /// @param outputDirectory where the wheel goes
+  /// Builds a wheel from an sdist into `outputDirectory`, and returns the wheel's path.
   Path build(WheelVerificationRow sdist, Path outputDirectory) throws InterruptedException;
 
-  /// Compares a source distribution with its repository, if the policy asks for that.
+  /// Compares an sdist with its Git repository. Returns empty if the server is not configured to
+  /// check repositories.
   default Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdist)
       throws InterruptedException {
     return Optional.empty();

@@ -22,21 +22,23 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.model.DependencyToVerify;
 
-/// What this index offers: the files of the one behind it, and wheels that were built here.
+/// Lists and caches the files that the server offers for each project: the upstream index's files,
+/// plus locally built wheels.
 final class ServerPackageCatalog {
-  /// So long the index behind this one is not asked again.
+  /// How long a project page from the upstream index is cached.
   private static final Duration UPSTREAM_PAGE_TTL = Duration.ofMinutes(5);
 
-  /// So long it is left alone when it does not answer.
+  /// How long to wait before retrying a failed request to the upstream index.
   private static final Duration UPSTREAM_RETRY_DELAY = Duration.ofMinutes(1);
 
-  /// So long results may be out of date.
+  /// How long verification results are cached before they are reloaded from the database.
   private static final Duration VERIFICATION_STATUS_TTL = Duration.ofSeconds(5);
 
-  /// Of more files nothing is remembered.
+  /// The cache is cleared when the cached project pages list more than this many files in total.
   private static final int MAX_CACHED_FILES = 500_000;
 
-  /// Who only looks, makes the queue no longer than this; who installs may add as much again.
+  /// The queue length at which requests for project pages stop queueing wheels for verification.
+  /// Downloads may still fill the queue to twice this length.
   private static final int QUEUE_SOFT_LIMIT = 5_000;
 
   private final PackageIndexClient upstreamIndex;
@@ -48,11 +50,10 @@ final class ServerPackageCatalog {
   private final AtomicInteger cachedFileCount = new AtomicInteger();
   private final Map<ProjectName, CacheEntry> cacheEntries = new ConcurrentHashMap<>();
 
-  /// A project as installers get it.
+  /// A project's files as served to installers, with their verification status.
   ///
-  /// @param wheelsBySha256 what is known of its wheels, by their hash
-  /// @param unverifiedReasons why files are not proven
-  /// @param responseCache that were made of it, by their form
+  /// @param unverifiedReasons for each file that has not passed verification, the reason
+  /// @param responseCache the pages already rendered from this listing
   record ProjectListing(
       IndexProjectPage project,
       Map<String, WheelVerificationRow> wheelsBySha256,
@@ -61,7 +62,8 @@ final class ServerPackageCatalog {
 
   private record CachedListing(
       Optional<ProjectListing> listing, Instant fetchedAt, Instant statusLoadedAt) {
-    /// What it counts for: a name that the index does not know takes some memory too.
+    /// Returns how much this entry counts toward [#MAX_CACHED_FILES]: one per file, plus one
+    /// because even a "project not found" entry uses memory.
     int cacheWeight() {
       return fetchedAt.equals(Instant.MIN)
           ? 0
@@ -91,7 +93,8 @@ final class ServerPackageCatalog {
     this.clock = dependencies.clock();
   }
 
-  /// A project, if there is one. While one request brings it up to date, others get what was known.
+  /// Returns a project's listing, or empty if the upstream index has no such project. While one
+  /// thread refreshes the listing, other threads get the stale copy.
   Optional<ProjectListing> findProject(ProjectName name) {
     CacheEntry entry = cacheEntries.computeIfAbsent(name, _ -> new CacheEntry());
     CachedListing cachedListing = entry.cachedListing;
@@ -125,7 +128,7 @@ final class ServerPackageCatalog {
     try {
       project = upstreamIndex.refreshProject(name);
     } catch (AsamanException e) {
-      // An index that is down for a while takes nothing from those who use this one.
+      // Serve the stale page, so that an upstream outage does not break installs.
       IndexProjectPage stalePage =
           previous.listing().map(ProjectListing::project).orElseThrow(() -> e);
       return new CachedListing(
@@ -147,8 +150,11 @@ final class ServerPackageCatalog {
     return new CachedListing(project.map(this::buildListing), now, now);
   }
 
-  /// Leaves out names that not everybody reads in the same way and, where only proven wheels count,
-  /// what the index says of them beside their content.
+  /// Removes files with `%` in their name from an upstream page, because clients decode such names
+  /// differently.
+  ///
+  /// Unless the policy is `WARN`, also removes the PEP 658 metadata hashes, so that installers read
+  /// metadata from the verified wheel itself.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
     return new IndexProjectPage(
         upstreamPage.name(),
@@ -189,7 +195,8 @@ final class ServerPackageCatalog {
         new ConcurrentHashMap<>());
   }
 
-  /// A wheel that was built here is offered only while the index has no file of its name.
+  /// Adds the locally built wheels to an upstream page. Skips a wheel if the page already has a
+  /// file with the same name.
   private IndexProjectPage withLocallyBuiltWheels(IndexProjectPage upstreamPage) {
     List<DistributionFile> allFiles = new ArrayList<>(upstreamPage.files());
     for (WheelVerificationDatabase.LocallyBuiltWheel wheel :
@@ -209,11 +216,12 @@ final class ServerPackageCatalog {
     try {
       List<String> _ = enqueueNewestRelease(project, VersionSpecifierSet.ANY, 0);
     } catch (AsamanException _) {
-      // The index contradicts itself; installers get the reason.
+      // The upstream listing is inconsistent. Installers get the reason separately.
     }
   }
 
-  /// Has the newest release verified that a requirement allows, and gives its hashes.
+  /// Queues the newest release that satisfies the specifiers for verification. Returns the SHA-256
+  /// hashes of the queued files.
   List<String> enqueueNewestRelease(
       ProjectName name, VersionSpecifierSet specifiers, int priority) {
     return findProject(name)
@@ -236,7 +244,8 @@ final class ServerPackageCatalog {
         .orElse(List.of());
   }
 
-  /// Queues the files that installers here could take of a release, and gives their hashes.
+  /// Queues a dependency's files for verification, and returns their SHA-256 hashes. Only files
+  /// that are installable on the server's platform are queued.
   List<String> enqueue(DependencyToVerify dependency, int priority) {
     ProjectName name = dependency.release().name();
     List<DistributionFile> installableFiles = jobExecutor.selectInstallableFiles(dependency);
@@ -256,10 +265,11 @@ final class ServerPackageCatalog {
                 priority));
   }
 
-  /// Somebody installs a file: it comes before those that were only listed.
+  /// Queues a file that a client is downloading, so that it is verified before files that nobody
+  /// has requested.
   void prioritizeDownloadedFile(ProjectListing listing, DistributionFile file, int priority) {
     ProjectName name = listing.project().name();
-    // Nobody has published a wheel that was built here: its source distribution stands for it.
+    // A locally built wheel was never published, so use the database row of its sdist.
     boolean isLocallyBuilt =
         file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL);
     Optional<WheelVerificationRow> existingRow =

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// The results of the wheels that somebody asked for, or of all others.
+/// Queries the verification results of either the wheels that users requested, or the wheels that
+/// the server verified in advance.
+///
+/// @param isRequested true to query the wheels that users requested
 record ServerWheelResultQueries(WheelVerificationDatabase database, boolean isRequested) {
   private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
 
@@ -13,7 +16,8 @@ record ServerWheelResultQueries(WheelVerificationDatabase database, boolean isRe
         REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", isRequested));
   }
 
-  /// Those that do not match their source or their repository, the worst first.
+  /// Returns the checked wheels that were not shown to match their sdist or their Git repository,
+  /// worst result first.
   List<WheelVerificationRow> findNonMatching() {
     return select(
         "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"

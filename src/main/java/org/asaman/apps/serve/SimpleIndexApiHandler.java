@@ -11,17 +11,20 @@ import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The simple repository API, as pip, uv and poetry know it.
+/// Serves the simple repository API (PEP 503 and PEP 691) for installers such as pip, uv and
+/// Poetry.
 record SimpleIndexApiHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
     WheelVerificationDatabase database) {
   private static final int MAX_LISTED_PROJECTS = 100_000;
 
-  /// Clients may call this server by any name.
+  /// Limits the cache of rendered pages, because the cache key can include a host name that the
+  /// client chooses.
   private static final int MAX_CACHED_PAGES_PER_PROJECT = 8;
 
-  /// The projects that are known here: the index behind may have more.
+  /// Sends the list of projects in the server's database. The upstream index may have more
+  /// projects.
   void sendProjectList(ServerRequest request, ServerResponse response) {
     String contentType = negotiateContentType(request);
     send(
@@ -66,7 +69,7 @@ record SimpleIndexApiHandler(
         response);
   }
 
-  /// A page on which files are yanked that are not proven.
+  /// Renders a project page that marks every unverified file as yanked.
   private static SimpleIndexResponseBody renderWithUnverifiedYanked(
       ServerPackageCatalog.ProjectListing listing, String contentType, ServerBaseUrl baseUrl) {
     Map<DistributionFile, String> yankReasons = new HashMap<>();

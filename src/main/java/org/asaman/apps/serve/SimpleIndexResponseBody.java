@@ -25,11 +25,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A page of the simple repository API, in one of its two forms.
-///
-/// @param gzippedBody what nearly everybody takes, as gzip has it
-/// @param etag tells whether a client has it already
-@SuppressWarnings("ArrayRecordComponent") // never compared
+/// A rendered page of the simple repository API, as HTML or JSON. The body is stored compressed,
+/// because nearly all clients accept gzip.
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
   static final String JSON_CONTENT_TYPE = "application/vnd.pypi.simple.v1+json";
   static final String HTML_CONTENT_TYPE = "application/vnd.pypi.simple.v1+html";
@@ -44,7 +42,9 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
         "\"" + Digest.of(uncompressedBody).hash().substring(0, 32) + "\"");
   }
 
-  /// @param yankReasons why files shall be left alone
+  /// Renders the page that lists a project's files.
+  ///
+  /// @param yankReasons additional files to mark as yanked, each with the reason to show
   static SimpleIndexResponseBody renderProjectPage(
       IndexProjectPage project, Map<DistributionFile, String> yankReasons, String contentType) {
     return ofText(
@@ -53,7 +53,7 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
             : renderHtml(project, yankReasons));
   }
 
-  /// The page that lists projects.
+  /// Renders the index's root page, which lists the project names.
   static SimpleIndexResponseBody renderProjectList(List<String> projects, String contentType) {
     if (contentType.equals(JSON_CONTENT_TYPE)) {
       ObjectNode page = createJsonPage();
@@ -207,7 +207,7 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
     return "../../files/" + project.value() + "/" + name;
   }
 
-  /// A text as HTML and XML have it, also within quotes.
+  /// Escapes text for use in HTML or XML, including inside double-quoted attributes.
   static String escapeHtml(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
@@ -215,7 +215,7 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
         .replace("\"", "&quot;");
   }
 
-  /// The form that a client wants most; without a word of the new ones the old one.
+  /// Returns the supported content type that an `Accept` header prefers. Defaults to `text/html`.
   static String negotiateContentType(String acceptHeader) {
     return Stream.of(acceptHeader.split(","))
         .map(mediaRange -> mediaRange.strip().split(";", 2))

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.mapper.RowMapper;
 
-/// Runs SQL statements, and binds their values by name.
+/// Runs SQL statements with named parameters.
 record SqlStatementRunner(Jdbi jdbi) {
   <T> List<T> queryList(String sql, Map<String, ?> parameters, RowMapper<T> mapper) {
     return jdbi.withHandle(
@@ -21,12 +21,13 @@ record SqlStatementRunner(Jdbi jdbi) {
     return queryList(sql, parameters, (row, _) -> row.getLong(1)).getFirst();
   }
 
-  /// Returns how many rows it changed.
+  /// Runs an insert, update or delete statement, and returns the number of affected rows.
   int update(String sql, Map<String, ?> parameters) {
     return jdbi.withHandle(handle -> handle.createUpdate(sql).bindMap(parameters).execute());
   }
 
-  /// Jdbi gives the statements of this thread the handle of the transaction.
+  /// Runs `statements` in one transaction. Jdbi binds the transaction to the current thread, so
+  /// calls to this runner join it automatically.
   void runInTransaction(Runnable statements) {
     jdbi.useTransaction(_ -> statements.run());
   }

@@ -30,9 +30,8 @@ import org.asaman.proof.verify.WheelVerificationResultJson;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What people look at: the state of wheels and projects.
-///
-/// @param programNameAndVersion its name and version, for reports
+/// Serves the web pages, badges, feed and metrics that show the verification status of wheels and
+/// projects.
 record StatusPageHandler(
     WheelVerificationDatabase database,
     UnverifiedDistributionFinder unverifiedFinder,
@@ -48,11 +47,11 @@ record StatusPageHandler(
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; img-src 'self';"
           + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-  /// Nobody changes elements while they are written.
-  @SuppressWarnings("NullAway") // generated code takes it so
+  /// Passed to the jte templates to render HTML without an interceptor.
+  @SuppressWarnings("NullAway") // The generated templates accept null.
   private static final HtmlInterceptor NO_INTERCEPTOR = null;
 
-  /// How a report names the log of a build that failed.
+  /// Matches the path of a failed build's log file in a verification report.
   private static final Pattern BUILD_LOG_PATH_PATTERN = Pattern.compile("/logs/([\\w.+-]+\\.log)");
 
   void registerRoutes(HttpRules rules) {
@@ -131,7 +130,8 @@ record StatusPageHandler(
         policy);
   }
 
-  /// A server that only warns does not flag a wheel just because it could not rebuild it.
+  /// Returns true if the home page should flag a wheel as failing verification. Under the `WARN`
+  /// policy, a wheel is not flagged merely because it could not be rebuilt.
   private boolean shouldFlag(WheelVerificationRow wheel) {
     return wheel
         .toVerificationResult()
@@ -171,7 +171,7 @@ record StatusPageHandler(
     }
   }
 
-  /// All that was found out about a wheel, as `asaman verify --html` writes it.
+  /// Sends a wheel's full verification report, in the format of `asaman verify --html`.
   private void sendWheelReport(ServerRequest request, ServerResponse response) {
     Optional<String> report =
         database.findReportJson(request.path().pathParameters().get("sha256"));
@@ -209,7 +209,7 @@ record StatusPageHandler(
         response, "text/html", HtmlReportFormatter.renderForServer(document.toString()));
   }
 
-  /// The wheels that need a look.
+  /// Sends an Atom feed of the latest wheels that differ from their source.
   private void sendAtomFeed(ServerRequest request, ServerResponse response) {
     String baseUrl = ServerBaseUrl.of(request).url() + "/";
     List<WheelVerificationRow> differingWheels =
@@ -247,7 +247,7 @@ record StatusPageHandler(
                 entries));
   }
 
-  /// For Prometheus.
+  /// Sends the server's metrics in the Prometheus text format.
   private void sendMetrics(ServerResponse response) {
     StringBuilder text = new StringBuilder("# TYPE asaman_wheels gauge\n");
     database

@@ -14,8 +14,11 @@ import org.asaman.proof.verify.GitRepositoryCheckResultJson;
 import org.asaman.proof.verify.WheelVerificationResultJson;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/// How a server reads stored results. Without `--machine-code`, `equivalent` reads as `compiled`.
-/// What is stored does not change, so servers with and without the option can share a database.
+/// Reads verification results from database rows.
+///
+/// A server started without `--machine-code` reports a stored `equivalent` (machine code verified)
+/// as `compiled` (machine code not verified). The rows do not change, so servers with and without
+/// the option can share a database.
 record StoredWheelResultMapper(boolean checksMachineCode) {
   WheelMatchLevel parseMatchLevel(String storedValue) {
     return checksMachineCode
@@ -23,7 +26,8 @@ record StoredWheelResultMapper(boolean checksMachineCode) {
         : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
   }
 
-  /// The result of a row, in SQL.
+  /// Returns the SQL expression for the `result` column. If machine code checks are off, the
+  /// expression maps the value `equivalent` to `compiled`.
   String resultColumnSql() {
     return checksMachineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
   }

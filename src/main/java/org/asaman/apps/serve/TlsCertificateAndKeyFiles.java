@@ -21,7 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
-/// A certificate with those that vouch for it, and its key, in one PEM file or in two.
+/// The PEM files that hold a TLS certificate chain and its private key. Both paths may name the
+/// same file.
 record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
   private static final Pattern PEM_BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
@@ -68,7 +69,7 @@ record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
           return KeyFactory.getInstance(algorithm)
               .generatePrivate(new PKCS8EncodedKeySpec(keyBytes));
         } catch (GeneralSecurityException _) {
-          // It is of another kind.
+          // The key does not use this algorithm, so try the next one.
         }
       }
     }

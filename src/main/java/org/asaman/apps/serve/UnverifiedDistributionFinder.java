@@ -15,15 +15,15 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.VerificationPolicy;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
-/// Applies the decisions of the policy to the files of a project.
+/// Finds the wheels and sdists of a project that do not pass the verification policy.
 ///
-/// @param reportLoader gives all that was found out about a wheel, by its SHA-256
+/// @param reportLoader loads a wheel's full verification result by the wheel's SHA-256
 record UnverifiedDistributionFinder(
     VerificationPolicy policy, Function<String, Optional<WheelVerificationResult>> reportLoader) {
   private static final String NOT_VERIFIED_YET_MESSAGE =
       "not verified yet; try again in a few minutes";
 
-  /// Why files are not proven; empty for those that are.
+  /// Returns each file of a project that has not passed verification, mapped to the reason.
   Map<DistributionFile, String> findUnverifiedReasons(
       IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
     ProjectName name = project.name();
@@ -49,7 +49,8 @@ record UnverifiedDistributionFinder(
         }
       }
     }
-    // Or an installer would build at once what it shall leave alone.
+    // Also flag the sdist of a version with no passing wheel. Otherwise an installer would fall
+    // back to building that sdist.
     project.files().stream()
         .filter(file -> !file.isWheel())
         .forEach(file ->
@@ -61,7 +62,8 @@ record UnverifiedDistributionFinder(
     return reasonsByFile;
   }
 
-  /// The whole report is read only where a decision needs its findings.
+  /// Returns a wheel's verification result, or empty if there is none yet. Loads the individual
+  /// findings only if the configuration accepts some findings for the wheel's project.
   Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
     return wheel
         .toVerificationResult()
@@ -80,7 +82,8 @@ record UnverifiedDistributionFinder(
                     .orElse(briefResult));
   }
 
-  /// Why a wheel is not good enough; empty if it is.
+  /// Returns the reason why a wheel does not pass verification, or an empty string if the wheel
+  /// passes.
   private String describeWheelFailure(Optional<WheelVerificationRow> row) {
     return row.flatMap(this::loadResult)
         .map(policy::evaluate)
@@ -91,7 +94,8 @@ record UnverifiedDistributionFinder(
         .orElse(NOT_VERIFIED_YET_MESSAGE);
   }
 
-  /// A wheel that was built here is as good as the source distributions of its version.
+  /// Returns the reason why a version's sdists do not pass the Git repository check, or an empty
+  /// string if they pass or the check is off. Locally built wheels inherit this verdict.
   private String describeSdistFailure(
       Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
     if (!policy.requiresRepository()) {

@@ -2,16 +2,16 @@ package org.asaman.apps.serve;
 
 import java.util.Locale;
 
-/// What becomes of a wheel that is not proven to match its source.
+/// How the server treats a wheel that has not been verified to match its source.
 public enum UnverifiedWheelServingPolicy {
-  /// It is served, and flagged on the pages.
+  /// Serves unverified wheels, and flags them on the status pages.
   WARN,
-  /// It is yanked: installers take it only where it is pinned.
+  /// Marks unverified wheels as yanked, so that installers use them only for a pinned version.
   AVOID,
-  /// It is refused, with the reason.
+  /// Refuses downloads of unverified wheels, and tells the client the reason.
   STRICT;
 
-  /// What installers get, for people.
+  /// Returns a sentence that explains this policy to users.
   public String description() {
     return switch (this) {
       case WARN -> "Wheels that are not proven are served too, and flagged here.";

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// Results that passed under older rules. They are kept here, and their wheels are verified again.
+/// Archives results that passed under an older version of the verification rules, and queues their
+/// wheels to be verified again.
 record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMapper resultMapper) {
   private static final String WHERE_OUTDATED_SQL =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
-  /// One earlier result, with its report as JSON.
+  /// A wheel's result under an earlier version of the verification rules.
   record ArchivedResult(
       int rulesVersion,
       WheelMatchLevel result,
@@ -18,11 +19,14 @@ record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMa
       Instant changedAt,
       String reportJson) {}
 
-  /// Queues the outdated results. Equal bytes depend on no rule, so a match counts in the meantime.
+  /// Archives the passing results from verification rules older than `rulesVersion`, and requeues
+  /// their wheels. A byte-for-byte match stays valid in the meantime, because it depends on no
+  /// rule.
   void archiveResultsOlderThan(int rulesVersion) {
     Map<String, Integer> parameters = Map.of("rules", rulesVersion);
     database.runInTransaction(() -> {
-      // A server with `--repository` queues whatever lacks that outcome.
+      // Clear outdated repository results, so that a server started with `--repository` checks
+      // these wheels again.
       database.update(
           "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'",
           parameters);
@@ -44,7 +48,7 @@ record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMa
     });
   }
 
-  /// The oldest first.
+  /// Returns the archived results of a wheel, oldest first.
   List<ArchivedResult> findBySha256(String sha256) {
     return database.queryList(
         "select * from history where sha256 = :sha256 order by rules",

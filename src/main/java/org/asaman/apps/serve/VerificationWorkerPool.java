@@ -20,7 +20,8 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.verify.WheelVerificationResultJson;
 
-/// Verifies what is in the queue. A wheel whose worker ends in the middle is taken again.
+/// Runs the worker threads that verify queued wheels. If a worker dies during a job, another worker
+/// picks up the wheel.
 final class VerificationWorkerPool implements AutoCloseable {
   private static final Duration QUEUE_POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
@@ -35,7 +36,7 @@ final class VerificationWorkerPool implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final List<String> workerIds = new ArrayList<>();
 
-  /// An interruption alone may get lost in a library.
+  /// Tells the workers to stop. An interrupt alone is not enough, because a library may swallow it.
   private volatile boolean isClosed;
 
   VerificationWorkerPool(
@@ -51,7 +52,8 @@ final class VerificationWorkerPool implements AutoCloseable {
     for (int i = 0; i < workerCount; i++) {
       String workerId = UUID.randomUUID().toString();
       workerIds.add(workerId);
-      // Not virtual: builds wait in system calls, and would hold up those who ask.
+      // Use platform threads: builds block in system calls, which would starve the virtual threads
+      // that serve requests.
       threads.add(
           Thread.ofPlatform().daemon().name("worker " + i).start(() -> runWorker(workerId)));
     }
@@ -65,7 +67,7 @@ final class VerificationWorkerPool implements AutoCloseable {
         tryDatabaseUpdate(() -> workerIds.forEach(database::recordHeartbeat));
       }
     } catch (InterruptedException _) {
-      // The server ends.
+      // The server is shutting down.
     }
   }
 
@@ -80,18 +82,19 @@ final class VerificationWorkerPool implements AutoCloseable {
         }
       }
     } catch (InterruptedException | CancellationException _) {
-      // The server ends.
+      // The server is shutting down.
     }
   }
 
-  /// Nothing while the database does not answer.
+  /// Claims the next queued wheel for a worker. Returns empty if no wheel is due or the database is
+  /// unavailable.
   private Optional<WheelVerificationRow> claimNextWheel(String workerId) {
     List<WheelVerificationRow> claimedWheels = new ArrayList<>();
     boolean _ = tryDatabaseUpdate(() -> database.claimNext(workerId).ifPresent(claimedWheels::add));
     return claimedWheels.stream().findFirst();
   }
 
-  /// Whether the database did what it was asked to.
+  /// Runs a database update and returns true on success. Logs a failure instead of throwing.
   private boolean tryDatabaseUpdate(Runnable update) {
     try {
       update.run();
@@ -102,7 +105,8 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  /// Tries for some minutes: a result may have taken an hour.
+  /// Runs a database update, retrying for several minutes so that a short outage does not lose the
+  /// result of a long build.
   private void writeWithRetry(Runnable update) throws InterruptedException {
     for (int i = 0; i < MAX_WRITE_ATTEMPTS && !tryDatabaseUpdate(update); i++) {
       Thread.sleep(WRITE_RETRY_DELAY);
@@ -131,10 +135,11 @@ final class VerificationWorkerPool implements AutoCloseable {
       }
     } catch (AsamanException e) {
       failureReason = ProblemFormatter.oneLine(e.problem());
-      // What it says of the wheel itself is no exception but a report.
+      // Always retry a wheel: defects of the wheel itself arrive in the report, never as an
+      // exception.
       isTransient = !wheel.isSdist() || e.problem().isTransient();
     } catch (MachineSetupException e) {
-      // It says nothing about the wheel, which waits until the machine is repaired.
+      // The machine is at fault, so retry later without counting this attempt against the wheel.
       String reason = ProblemFormatter.oneLine(e.error().problem());
       writeWithRetry(() -> database.postpone(wheel, workerId, Duration.ofMinutes(10), reason));
       return;
@@ -154,7 +159,8 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  /// An index may list files whose names are not those of wheels.
+  /// Creates an `unknown` result for a file that could not be verified. Omits the file name and
+  /// hash if the index listed a name that is not a valid wheel name.
   private static WheelVerificationResult createUnknownResult(
       WheelVerificationRow wheel, String failureReason) {
     return WheelVerificationResult.unknown(
@@ -219,7 +225,7 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  /// Ends the builds that run, and gives their wheels back to the queue.
+  /// Stops the running builds, and returns their wheels to the queue.
   @Override
   public void close() {
     isClosed = true;

@@ -28,13 +28,13 @@ import org.asaman.proof.model.WheelToSdistStageResult;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 
-/// What is known of wheels, and which are to be verified: a database that several servers may
-/// share.
+/// Stores the server's verification queue and results in SQLite or PostgreSQL. Several servers may
+/// share one PostgreSQL database.
 public final class WheelVerificationDatabase implements AutoCloseable {
-  /// A worker that says nothing for so long is gone, and its wheel is free again.
+  /// A worker that sends no heartbeat for this long is considered dead, and another worker may
+  /// claim its wheel.
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(2);
 
-  /// Of a wheel that is kept in the database.
   private static final long MAX_STORED_WHEEL_BYTES = 256 << 20;
 
   private static final String COLUMNS =
@@ -52,8 +52,10 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   private final boolean isPostgres;
   private final StoredWheelResultMapper resultMapper;
 
-  /// @param writePool has one connection where only one may write at a time: SQLite would let
-  ///   threads wait inside itself, and keep the one that it waits for from running
+  /// Wraps the connection pools of an open database.
+  ///
+  /// @param writePool must have a single connection for SQLite. Threads that wait for the write
+  ///   lock inside SQLite could starve the thread that holds the lock.
   private WheelVerificationDatabase(
       HikariDataSource readPool,
       HikariDataSource writePool,
@@ -67,15 +69,19 @@ public final class WheelVerificationDatabase implements AutoCloseable {
     this.isPostgres = isPostgres;
   }
 
-  /// Opens a database, and makes its tables.
+  /// Opens a database, and creates or migrates its tables.
   ///
-  /// @param location the address of a PostgreSQL database, or the path of a file, which is made
+  /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file, which is created if
+  ///   missing
   public static WheelVerificationDatabase open(String location) {
     return open(location, false);
   }
 
-  /// The same for a server that may prove machine code. Such a server queues the wheels that lack
-  /// that try.
+  /// Opens a database, and creates or migrates its tables.
+  ///
+  /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file
+  /// @param checksMachineCode whether the server verifies machine code. If true, wheels whose
+  ///   machine code was never checked are requeued.
   public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
     boolean isPostgres = location.startsWith("jdbc:");
     try {
@@ -99,7 +105,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
               isPostgres,
               new StoredWheelResultMapper(checksMachineCode));
       if (!isPostgres) {
-        // The file has one server, and this one has no workers yet.
+        // Only one server uses a SQLite file, so all stored heartbeats are left over from a
+        // previous run.
         database.writer.update("update wheel set alive = 0", Map.of());
       }
       new VerificationHistoryStore(database.writer, database.resultMapper)
@@ -154,10 +161,11 @@ where state = 'done' and report not like '%"not-proven"%'
     readPool.close();
   }
 
-  /// Asks for a wheel to be verified, unless that is done or asked for already.
+  /// Queues a wheel for verification. If the wheel is already in the database, this can only raise
+  /// its priority.
   ///
-  /// @param priority the highest come first; a later question may only raise it. It is 0 for a
-  ///   wheel that is only verified in advance
+  /// @param priority higher values are verified first; 0 means that no user has requested the wheel
+  ///   yet
   public void enqueue(
       String sha256, String project, String version, String filename, int priority) {
     writer.update(
@@ -178,8 +186,8 @@ where state = 'done' and report not like '%"not-proven"%'
             "now", nowEpochSeconds()));
   }
 
-  /// Gives a worker the next wheel, and no other worker the same. One that it has already is one
-  /// that it lost: it asks only when it has nothing to do.
+  /// Atomically assigns the next due wheel to a worker. Only idle workers call this, so a wheel
+  /// still assigned to the caller counts as abandoned and can be claimed again.
   public Optional<WheelVerificationRow> claimNext(String workerId) {
     return writer.queryFirst(
         """
@@ -203,14 +211,15 @@ where state = 'done' and report not like '%"not-proven"%'
         resultMapper::mapRow);
   }
 
-  /// Says that a worker still lives.
+  /// Records that a worker is still alive, so that no other worker claims its wheel.
   public void recordHeartbeat(String workerId) {
     writer.update(
         "update wheel set alive = :now where worker = :worker",
         Map.of("now", nowEpochSeconds(), "worker", workerId));
   }
 
-  /// Ends the work on a wheel, if it is still this worker's.
+  /// Saves a wheel's verification result and marks the wheel as done. Does nothing if the wheel is
+  /// no longer assigned to the worker.
   public void saveResult(
       WheelVerificationRow wheel,
       String workerId,
@@ -237,18 +246,20 @@ where state = 'done' and report not like '%"not-proven"%'
             "worker", workerId));
   }
 
-  /// What every database takes.
+  /// Truncates text to 1000 characters and replaces NUL characters, so that every supported
+  /// database accepts the text.
   private static String sanitizeSummary(String text) {
     return text.substring(0, Math.min(text.length(), 1000)).replace('\0', ' ');
   }
 
-  /// Puts a wheel back into the queue.
+  /// Requeues a wheel after a failed attempt, to be retried once `delay` has passed.
   public void retryLater(
       WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
     requeue(wheel, workerId, delay, reason, 0);
   }
 
-  /// The same where the fault is not the wheel's, so that the attempt does not count.
+  /// Requeues a wheel without counting the failed attempt. Use this when the machine, not the
+  /// wheel, caused the failure.
   void postpone(WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
     requeue(wheel, workerId, delay, reason, 1);
   }
@@ -276,7 +287,9 @@ where state = 'done' and report not like '%"not-proven"%'
             "worker", workerId));
   }
 
-  /// What is kept of a wheel that was built here.
+  /// Reads a locally built wheel for storage in the database.
+  ///
+  /// @throws AsamanException if the file is unreadable or exceeds [#MAX_STORED_WHEEL_BYTES]
   static byte[] readWheelFile(Path file) {
     try {
       if (Files.size(file) > MAX_STORED_WHEEL_BYTES) {
@@ -288,7 +301,8 @@ where state = 'done' and report not like '%"not-proven"%'
     }
   }
 
-  /// Keeps the wheel of a source distribution.
+  /// Stores the wheel that a worker built from an sdist. Does nothing if the sdist is no longer
+  /// assigned to the worker.
   void saveBuiltWheel(
       WheelVerificationRow sdist, String workerId, String filename, byte[] content) {
     String sha256 = sdist.sha256();
@@ -326,14 +340,13 @@ where state = 'done' and report not like '%"not-proven"%'
     });
   }
 
-  /// A wheel that was built here.
-  ///
-  /// @param sdistSha256 the hash of its source distribution
+  /// A wheel that this server built from an sdist.
   record LocallyBuiltWheel(String sdistSha256, String filename, String sha256, long size) {
-    /// Stands for the address of such a wheel.
+    /// The URL that marks a locally built wheel, which has no upstream download URL.
     static final URI PLACEHOLDER_URL = URI.create("built:here");
 
-    /// As the index lists its source distribution.
+    /// Returns an index entry for this wheel. The upload time, `Requires-Python` and yank status
+    /// are copied from the sdist.
     DistributionFile toDistributionFile(DistributionFile sdist) {
       return new DistributionFile(
           filename,
@@ -348,7 +361,7 @@ where state = 'done' and report not like '%"not-proven"%'
     }
   }
 
-  /// A source distribution whose wheel was built here.
+  /// Returns the sdist with the given hash, if the server has built a wheel from that sdist.
   public Optional<WheelVerificationRow> findBuiltSdist(String sha256) {
     return select("sha256 = :sha256 and state = 'built'", Map.of("sha256", sha256)).stream()
         .findFirst();
@@ -376,7 +389,7 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> row.getBytes("content"));
   }
 
-  /// Gives back what a worker has not done.
+  /// Returns a worker's unfinished wheels to the queue, without counting the interrupted attempt.
   void releaseClaimedWheels(String workerId) {
     writer.update(
         """
@@ -386,17 +399,17 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of("worker", workerId));
   }
 
-  /// Puts a wheel back into the queue that was taken out of it.
   void requeueIfCancelled(String sha256) {
     boolean _ = updateWheel(REQUEUE_SQL + " and state = 'cancelled'", sha256);
   }
 
-  /// Puts a wheel that is done or cancelled into the queue once more.
+  /// Requeues a finished or cancelled wheel. Returns false if no such wheel has the given hash.
   boolean requeueIfFinished(String sha256) {
     return updateWheel(REQUEUE_SQL + " and state in ('done', 'built', 'cancelled')", sha256);
   }
 
-  /// Takes a wheel out of the queue; a build that runs goes on, and counts for nothing.
+  /// Removes a wheel from the queue, and returns false if the wheel was neither queued nor running.
+  /// A running build continues, but its result is discarded.
   boolean cancel(String sha256) {
     return updateWheel(
         """
@@ -411,7 +424,7 @@ where state = 'done' and report not like '%"not-proven"%'
     return writer.update(sql, Map.of("now", nowEpochSeconds(), "sha256", sha256)) > 0;
   }
 
-  /// Remembers the hash of a token, and no other.
+  /// Stores the hash of the API token, replacing any previous token.
   public void setTokenHash(String sha256) {
     writer.runInTransaction(() -> {
       writer.update("delete from token", Map.of());
@@ -425,7 +438,8 @@ where state = 'done' and report not like '%"not-proven"%'
         > 0;
   }
 
-  /// How many wheels were done up to each day, and how many of them match: the latest days.
+  /// Returns the running totals of checked wheels and matching wheels, for the last `maxDays` days
+  /// that have results.
   List<ServerHomePageModel.DailyTotal> computeDailyTotals(int maxDays) {
     List<ServerHomePageModel.DailyTotal> dailyCounts =
         reader.queryList(
@@ -451,7 +465,7 @@ where state = 'done' and report not like '%"not-proven"%'
     return runningTotals.subList(Math.max(0, runningTotals.size() - maxDays), runningTotals.size());
   }
 
-  /// Whether a wheel is worked on, or may be at once.
+  /// Returns true if the wheel is being verified, or is queued with no retry delay remaining.
   public boolean isRunningOrDue(String sha256) {
     return reader.queryCount(
             """
@@ -466,21 +480,21 @@ where state = 'done' and report not like '%"not-proven"%'
     return select("project = :project", Map.of("project", project));
   }
 
-  /// The latest changes first.
+  /// Returns the files whose verification or build has finished, most recent first.
   public List<WheelVerificationRow> findRecentlyFinished(int limit) {
     return select(
         "state in ('done', 'built') order by changed desc, filename limit :most",
         Map.of("most", limit));
   }
 
-  /// Those with this result, the latest first.
+  /// Returns the wheels with the given verification result, most recently changed first.
   public List<WheelVerificationRow> findByResult(WheelMatchLevel result, int limit) {
     return select(
         resultMapper.resultColumnSql() + " = :result order by changed desc, filename limit :most",
         Map.of("result", result.toString(), "most", limit));
   }
 
-  /// Those that are not done, in the order of their turn.
+  /// Returns the running wheels, followed by the queued wheels in processing order.
   public List<WheelVerificationRow> findPending(int limit) {
     return select(
         "state in ('queued', 'running')"
@@ -493,7 +507,7 @@ where state = 'done' and report not like '%"not-proven"%'
         "select " + COLUMNS + " from wheel where " + condition, parameters, resultMapper::mapRow);
   }
 
-  /// The names of known projects that contain a text.
+  /// Returns the stored project names that contain `substring`, in alphabetical order.
   public List<String> searchProjectNames(String substring, int limit) {
     return reader.queryList(
         """
@@ -504,7 +518,7 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> row.getString("project"));
   }
 
-  /// All that was found out about a wheel, as JSON; empty if there is nothing.
+  /// Returns a wheel's full verification report as JSON, or empty if the wheel has no report.
   public Optional<String> findReportJson(String sha256) {
     return reader.queryFirst(
         "select result, report from wheel where sha256 = :sha256 and report <> ''",
@@ -528,7 +542,7 @@ where state = 'done' and report not like '%"not-proven"%'
     return new VerificationHistoryStore(reader, resultMapper);
   }
 
-  /// How many wheels came to each result.
+  /// Returns the number of wheels for each verification result.
   public Map<WheelMatchLevel, Long> countByResult() {
     return countByResult("result <> ''", Map.of());
   }
@@ -546,7 +560,7 @@ where state = 'done' and report not like '%"not-proven"%'
     return counts;
   }
 
-  /// How many wheels are not done.
+  /// Returns the number of wheels that are queued or running.
   public long countPending() {
     return reader.queryCount(
         "select count(*) from wheel where state in ('queued', 'running')", Map.of());

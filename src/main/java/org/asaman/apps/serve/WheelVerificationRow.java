@@ -16,15 +16,16 @@ import org.asaman.proof.model.RebuildCheckResult;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// A wheel of the index, and what is known of it; or a source distribution without one.
+/// A database row with the queue state and verification result of a wheel, or of an sdist that the
+/// server must build.
 ///
-/// @param attempts how often it was tried
-/// @param result empty until it was verified
-/// @param summary what differs, or why the last try came to nothing
-/// @param changedAt when it came to its state
-/// @param isRequested whether somebody listed, downloaded or queued it
-/// @param quickCheckFailed whether it could not be rebuilt, and the quick check found something
-/// @param causes those that the policy reads
+/// @param result empty until the wheel has been checked
+/// @param summary the differences found, or the reason why the last attempt failed
+/// @param changedAt the time of the last state change
+/// @param isRequested whether a user listed, downloaded or queued the file
+/// @param quickCheckFailed whether the wheel could not be rebuilt and also has files that its sdist
+///   does not explain
+/// @param causes only the mismatch causes that affect whether the wheel passes
 public record WheelVerificationRow(
     String sha256,
     String project,
@@ -41,7 +42,8 @@ public record WheelVerificationRow(
     List<MismatchOrFailureCause> causes,
     Optional<GitRepositoryCheckResult> repositoryResult) {
 
-  /// The result, or where it is on its way to one.
+  /// Returns the verification result (such as `match`) if the wheel is done, or else the queue
+  /// state (such as `queued`).
   public String statusLabel() {
     return result
         .filter(_ -> state == JobState.DONE)
@@ -53,7 +55,8 @@ public record WheelVerificationRow(
     return new DistributionFileId(project, version, filename, sha256);
   }
 
-  /// As much of the result as the policy needs; empty until it was verified.
+  /// Converts this row to a verification result without individual findings. Returns empty if the
+  /// wheel has no result yet.
   Optional<WheelVerificationResult> toVerificationResult() {
     return result
         .map(matchLevel ->
@@ -66,28 +69,27 @@ public record WheelVerificationRow(
         .map(wheel -> repositoryResult.map(wheel::withCommitComparison).orElse(wheel));
   }
 
-  /// Whether there is a report.
+  /// Returns true if verification has finished, so that a report is available.
   public boolean isDone() {
     return state == JobState.DONE;
   }
 
-  /// The day and the minute, in UTC.
+  /// Formats the time of the last state change in UTC, such as `2025-01-31 14:05`.
   public String formatChangedAt() {
     return changedAt.toString().substring(0, 16).replace('T', ' ');
   }
 
-  /// Whether a wheel must be built of it first.
   boolean isSdist() {
     return !filename.endsWith(".whl");
   }
 
-  /// Where a wheel is on its way.
+  /// The progress of a file through the verification queue.
   public enum JobState {
     QUEUED,
     RUNNING,
-    /// It was verified.
+    /// Verification has finished, whether or not the wheel passed.
     DONE,
-    /// It is a source distribution, and its wheel was built here.
+    /// The file is an sdist, and the server has built a wheel from it.
     BUILT,
     CANCELLED;
 
@@ -97,14 +99,16 @@ public record WheelVerificationRow(
     }
   }
 
-  /// Gives its hash to a file of its name for which the index states none. Downloads must have it.
+  /// Adds this row's SHA-256 to an index entry that has the same file name but no SHA-256.
+  /// Downloads of the file must then match that hash.
   public DistributionFile addHashIfMissing(DistributionFile file) {
     return file.sha256().isEmpty() && file.filename().equals(filename)
         ? file.withHash(Hash.sha256(sha256))
         : file;
   }
 
-  /// The summary, and what the comparison with the repository found.
+  /// Returns the verification summary, followed by the result of the Git repository check if there
+  /// is one.
   public String formatDetails() {
     return Stream.concat(
             Stream.of(summary),
@@ -120,7 +124,7 @@ public record WheelVerificationRow(
         .collect(Collectors.joining("; "));
   }
 
-  /// The comparison with the repository, if it did not verify the release.
+  /// Returns the result of the Git repository check, or empty if that check passed or did not run.
   Optional<GitRepositoryCheckResult> failedRepositoryCheck() {
     return repositoryResult.filter(
         checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED);

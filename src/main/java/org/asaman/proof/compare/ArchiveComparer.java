@@ -13,23 +13,23 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Holds two wheels or two sdists against each other.
+/// Compares two wheels or two sdists.
 ///
-/// Archives are untrusted: all that is read of them is bounded, and what cannot be read as what it
-/// seems to be is compared as bytes.
+/// The archives are untrusted, so all reads have size limits. A member that cannot be parsed is
+/// compared as raw bytes.
 ///
-/// @param comparesFunctions whether the functions of machine code are compared too
+/// @param comparesFunctions whether to also compare ELF files function by function
 public record ArchiveComparer(boolean comparesFunctions) {
   public ArchiveComparer() {
     this(false);
   }
 
-  /// One that also compares the functions of machine code.
+  /// Returns a comparer that also compares ELF files function by function.
   public static ArchiveComparer withFunctionComparison() {
     return new ArchiveComparer(true);
   }
 
-  /// How alike the two archives are, and where and in what they differ.
+  /// Returns the similarity level of two archives and the list of their differences.
   public ArchiveComparisonResult compare(Path left, Path right) {
     boolean areWheels = validateAndDetectWheels(left, right);
     Digest leftDigest = hashFile(left);
@@ -67,7 +67,8 @@ public record ArchiveComparer(boolean comparesFunctions) {
     }
   }
 
-  /// Whether both are wheels; if not, both are sdists.
+  /// Returns true for two wheels and false for two sdists, judging by the file names. Throws a
+  /// usage error for any other pair.
   private static boolean validateAndDetectWheels(Path left, Path right) {
     String leftName = String.valueOf(left.getFileName());
     String rightName = String.valueOf(right.getFileName());
@@ -101,7 +102,8 @@ public record ArchiveComparer(boolean comparesFunctions) {
     }
   }
 
-  /// What is left if all that can be read is the same.
+  /// Describes the first differing byte of two archives whose members and parsed headers are all
+  /// equal.
   private static ArchiveDifference describeEncodingDifference(Path left, Path right) {
     try {
       String leftSize = Files.size(left) + " bytes";

@@ -4,7 +4,7 @@ import java.util.List;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// What holding two archives against each other gave; no difference if they are identical.
+/// The result of comparing two archives. `differences` is empty if the archives are identical.
 public record ArchiveComparisonResult(
     String left,
     String right,

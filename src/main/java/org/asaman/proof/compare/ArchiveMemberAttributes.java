@@ -2,12 +2,12 @@ package org.asaman.proof.compare;
 
 import org.asaman.formats.digest.Digest;
 
-/// One member of an archive, with all that its headers say of it in words that can be held against
-/// another's.
+/// The content hash and header fields of one archive member. The header fields are formatted as
+/// text for comparison and display.
 ///
-/// @param digest of the content; of a link, of its target
-/// @param flags what the headers carry that no reader needs
-/// @param compression how the content is packed, empty in a tar archive
+/// @param digest the hash of the content, or of the target path for a link
+/// @param flags the zip flags or the tar header format, which do not affect the extracted file
+/// @param compression the compression method and compressed size; empty for a tar member
 record ArchiveMemberAttributes(
     MemberType type,
     Digest digest,

@@ -9,9 +9,10 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.ArchiveDifference;
 import org.jspecify.annotations.Nullable;
 
-/// Two opened archives, outer or nested.
+/// Compares two open archives member by member.
 ///
-/// @param nestedPath the path of the nested archive, empty for the outer one
+/// @param nestedPath the path of the archives inside their enclosing archives; empty at the top
+///   level
 record ArchiveMemberListComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -19,7 +20,8 @@ record ArchiveMemberListComparer(
     int nestingDepth,
     FileContentComparer contentComparer) {
 
-  /// Tells all differences, those of the archives first, and says how alike they are.
+  /// Reports the differences in archive metadata, then the differences in members, and returns the
+  /// similarity level.
   ArchiveSimilarityLevel compare(boolean areWheels) {
     new ArchiveMetadataComparer(left, right, nestedPath, contentComparer.collector())
         .reportDifferences();
@@ -34,7 +36,8 @@ record ArchiveMemberListComparer(
     return classifySimilarity(differingPaths, areWheels);
   }
 
-  /// A folder that has a member of its own in one archive alone makes no difference.
+  /// Returns true if two members have the same type, content and executable bit. A directory entry
+  /// also counts as equivalent to a missing (null) member.
   private static boolean areEquivalent(
       @Nullable ArchiveMemberAttributes left, @Nullable ArchiveMemberAttributes right) {
     if (left != null && right != null) {
@@ -118,7 +121,8 @@ record ArchiveMemberListComparer(
 
   private static ArchiveSimilarityLevel classifySimilarity(
       Set<String> differingPaths, boolean areWheels) {
-    // Canonical writing makes RECORD anew and leaves out what signs it.
+    // Ignore RECORD and its signature files: normalizing a wheel regenerates RECORD and drops the
+    // signatures.
     String recordFileRegex = FileNameClassifier.DIST_INFO_REGEX + "RECORD(\\.jws|\\.p7s)?";
     String metadataPathRegex =
         areWheels ? FileNameClassifier.DIST_INFO_REGEX + ".*" : ".*\\.egg-info/.*|[^/]*/PKG-INFO";

@@ -8,9 +8,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// What differs in two archives beside what their members hold: one difference for each property.
+/// Compares the metadata of two archives, such as member order, timestamps and modes. Reports at
+/// most one difference per property.
 ///
-/// @param nestedPath the path of a nested archive, empty for the outer one
+/// @param nestedPath the path of the archives inside their enclosing archives; empty at the top
+///   level
 record ArchiveMetadataComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -18,7 +20,8 @@ record ArchiveMetadataComparer(
     BoundedDifferenceCollector collector) {
   private static final int MAX_LISTED_MEMBERS = 20;
 
-  /// Two values of a property, mostly those of one member.
+  /// The values of one property in the left and the right archive. `label` is usually a member's
+  /// path.
   private record ValuePair(String label, String left, String right) {
     boolean isDifferent() {
       return !left.equals(right);
@@ -57,7 +60,8 @@ record ArchiveMetadataComparer(
         .mapToObj(i -> new ValuePair("place " + (i + 1), leftValues.get(i), rightValues.get(i)));
   }
 
-  /// Folders that have a member of their own in one of the archives.
+  /// Returns one pair per directory, saying whether each archive has an explicit entry for that
+  /// directory.
   private Stream<ValuePair> pairDirectoryEntries() {
     return Stream.of(left, right)
         .flatMap(archive -> archive.members.entrySet().stream())
@@ -82,7 +86,8 @@ record ArchiveMetadataComparer(
                 path, property.apply(left.member(path)), property.apply(right.member(path))));
   }
 
-  /// The permission bits alone where the bits of the type are the same.
+  /// Returns the left and right Unix mode of each member. The file type bits are omitted if they
+  /// are equal.
   private Stream<ValuePair> pairModes(List<String> commonPaths) {
     return pairAttribute(commonPaths, ArchiveMemberAttributes::mode)
         .map(mode ->
@@ -91,7 +96,8 @@ record ArchiveMetadataComparer(
                 : mode);
   }
 
-  /// Members of the same content that were packed otherwise, be it to the same size.
+  /// Returns the left and right compression details of each member with equal content. Different
+  /// compressed bytes count as a difference even if their size is equal.
   private Stream<ValuePair> pairCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()

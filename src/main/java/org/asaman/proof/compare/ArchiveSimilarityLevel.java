@@ -2,18 +2,20 @@ package org.asaman.proof.compare;
 
 import java.util.Locale;
 
-/// How alike two archives are, from the best to the worst.
+/// How similar two archives are, ordered from most to least similar.
 public enum ArchiveSimilarityLevel {
-  /// The same bytes.
+  /// The archives are byte-for-byte identical.
   IDENTICAL,
-  /// Other bytes, but the same once both are written canonically.
+  /// The archives contain the same files, and differ only in details such as timestamps, order or
+  /// compression.
   EQUIVALENT,
-  /// Nothing but what stands in `.dist-info` (of an sdist: `PKG-INFO` and `*.egg-info`) differs.
+  /// Only package metadata differs: `.dist-info` in a wheel, or `PKG-INFO` and `*.egg-info` in an
+  /// sdist.
   METADATA_ONLY,
-  /// Something that would be installed differs.
+  /// A file other than package metadata differs.
   DIFFERENT;
 
-  /// The name as reports have it, such as `metadata-only`.
+  /// Returns the name used in reports, such as `metadata-only`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -5,7 +5,8 @@ import java.util.List;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// What one comparison may find and unpack.
+/// Collects the differences between two archives. Limits both the number of differences and the
+/// amount of data unpacked from nested archives.
 final class BoundedDifferenceCollector {
   private static final int MAX_DIFFERENCES = 2000;
   private static final int MAX_NESTED_ARCHIVES = 200;
@@ -24,7 +25,7 @@ final class BoundedDifferenceCollector {
     }
   }
 
-  /// Whether nothing that is found will be told any more.
+  /// Returns true if the limit is reached, so that further differences are only counted.
   boolean isFull() {
     return differences.size() >= MAX_DIFFERENCES;
   }
@@ -46,7 +47,8 @@ final class BoundedDifferenceCollector {
     nestedBytes += bytes;
   }
 
-  /// All that was found; the last entry says how much more there was.
+  /// Returns the collected differences. If the limit was exceeded, a final entry says how many were
+  /// omitted.
   List<ArchiveDifference> differences() {
     List<ArchiveDifference> result = new ArrayList<>(differences);
     if (omittedCount > 0) {

@@ -2,7 +2,8 @@ package org.asaman.proof.compare;
 
 import java.util.Locale;
 
-/// What a wheel depends on and must not, or what kind of input of a build differs.
+/// A reason why two builds produce different wheels: either a condition that should not matter,
+/// such as the time, or a changed build input.
 public enum BuildDifferenceCause {
   TIME,
   PATH,
@@ -19,20 +20,21 @@ public enum BuildDifferenceCause {
   ENVIRONMENT,
   KERNEL,
   RANDOMNESS,
-  /// Something of the machine that builds, which is no input.
+  /// A property of the build machine that is not a recorded build input.
   MACHINE,
-  /// The Python that builds.
+  /// The Python interpreter that runs the build.
   INTERPRETER,
-  /// A compiler, the linker, libc or Rust.
+  /// A compiler, the linker, libc or the Rust toolchain.
   TOOLCHAIN,
-  /// An installed development package.
+  /// A development package installed on the build machine, such as `libssl-dev`.
   SYSTEM_PACKAGE,
-  /// A wheel or a crate in the build environment.
+  /// A wheel or a Rust crate in the build environment.
   BUILD_REQUIREMENT,
-  /// The sdist, settings of the package, or the fixed circumstances.
+  /// The sdist, the package's build settings, or a fixed environment value such as
+  /// `SOURCE_DATE_EPOCH`.
   SOURCE;
 
-  /// The name as reports have it, such as `hash-seed`.
+  /// Returns the name used in reports, such as `hash-seed`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

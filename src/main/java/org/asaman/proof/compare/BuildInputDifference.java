@@ -1,8 +1,8 @@
 package org.asaman.proof.compare;
 
-/// One input in which two builds differ, as their records say.
+/// A build input that differs between two build records.
 ///
-/// @param what the input's name, such as `cc`, a package or a field of the record
-/// @param left what the left build had, printable and short; empty for nothing
+/// @param what the input's name, such as `cc` or a package name
+/// @param left the value in the left build, escaped and truncated for display; empty if absent
 public record BuildInputDifference(
     BuildDifferenceCause input, String what, String left, String right) {}

@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// The inputs of a build as its record names them, each with a text that can be compared.
+/// Compares the inputs listed in two build records, such as the interpreter, the compilers and the
+/// build requirements.
 public final class BuildRecordInputComparer {
   private static final int MAX_DIFFERENCES = 1000;
 
@@ -16,7 +17,7 @@ public final class BuildRecordInputComparer {
 
   private record InputKey(BuildDifferenceCause category, String name) {}
 
-  /// What there may be several of is in one text.
+  /// The value of each build input as text. Multiple values for one key are joined with semicolons.
   private final SortedMap<InputKey, String> inputs =
       new TreeMap<>(Comparator.comparing(InputKey::category).thenComparing(InputKey::name));
 
@@ -86,7 +87,8 @@ public final class BuildRecordInputComparer {
     recordedInputs.repair().ifPresent(this::addRepairInputs);
   }
 
-  /// Lines such as `cc: …`; a tool may have several, a package has one of its own.
+  /// Adds a `name: value` line, such as `cc: gcc 14.2`. A line that starts with `packages:`
+  /// describes one system package.
   private void addToolchainLine(String line) {
     String[] nameAndValue = line.split(": ", 2);
     String value = nameAndValue.length > 1 ? nameAndValue[1].strip() : "";
@@ -102,7 +104,8 @@ public final class BuildRecordInputComparer {
     addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
   }
 
-  /// What repaired the wheel, and the libraries of the system that it got.
+  /// Adds the inputs of the wheel repair step: the tools, the options and the system libraries
+  /// bundled into the wheel.
   private void addRepairInputs(BuildRecord.Repair addRepairInputs) {
     for (BuildRecord.Requirement tool : addRepairInputs.tools()) {
       addInput(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());
@@ -123,7 +126,7 @@ public final class BuildRecordInputComparer {
         new InputKey(category, name), value, (oldValue, newValue) -> oldValue + "; " + newValue);
   }
 
-  /// The inputs in which two builds differ, sorted by kind and name.
+  /// Returns the inputs that differ between two builds, sorted by category and name.
   public static List<BuildInputDifference> findDifferences(BuildRecord left, BuildRecord right) {
     SortedMap<InputKey, String> leftInputs = new BuildRecordInputComparer(left).inputs;
     SortedMap<InputKey, String> rightInputs = new BuildRecordInputComparer(right).inputs;

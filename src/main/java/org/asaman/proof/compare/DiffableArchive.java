@@ -10,21 +10,21 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// One of two archives that are compared.
+/// A zip or tar archive that is open for comparison with another archive.
 abstract sealed class DiffableArchive implements AutoCloseable
     permits DiffableZipArchive, DiffableTarArchive {
-  /// Larger members are not looked into.
+  /// The size limit for a detailed diff. Larger members are compared only by size and hash.
   static final int MAX_MEMBER_BYTES = 64 << 20;
 
   final Path file;
 
-  /// Such as `zip` or `tar.gz`.
+  /// The archive format, such as `zip` or `tar.gz`.
   final String format;
 
-  /// What the header of the gzip stream around the archive says, if there is one.
+  /// The fields of the gzip header; empty if the archive is not gzip-compressed.
   List<String> gzipHeaderFields = List.of();
 
-  /// The members by their paths, in the archive's order.
+  /// The members by path, in archive order.
   final Map<String, ArchiveMemberAttributes> members = new LinkedHashMap<>();
 
   DiffableArchive(Path file, String format) {
@@ -45,14 +45,15 @@ abstract sealed class DiffableArchive implements AutoCloseable
     return Objects.requireNonNull(members.get(path));
   }
 
-  /// The content of a file of [#MAX_MEMBER_BYTES] at most.
+  /// Returns the content of a member, which must not be larger than [#MAX_MEMBER_BYTES].
   byte[] read(String path) {
     return ExceptionTranslator.read(file, () -> readMemberBytes(path));
   }
 
   abstract byte[] readMemberBytes(String path) throws IOException;
 
-  /// The digest of a member's content as it is packed.
+  /// Returns the hash of a member's compressed bytes. Tar members are not compressed individually,
+  /// so the default is the content hash.
   Digest hashCompressedContent(String path) {
     return member(path).digest();
   }

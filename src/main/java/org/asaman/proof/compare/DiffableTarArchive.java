@@ -20,9 +20,9 @@ import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
-/// A tar archive, packed or not.
+/// A compressed or uncompressed tar archive that is open for comparison.
 final class DiffableTarArchive extends DiffableArchive implements ArchiveMemberSink {
-  /// The contents of all files, one after the other, and where each begins.
+  /// A temporary file that holds the concatenated contents of all members, for random access.
   private final FileChannel contentFile;
 
   private final Map<String, Long> contentOffsets = new HashMap<>();

@@ -18,7 +18,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// A zip archive, such as a wheel.
+/// A zip archive, such as a wheel, that is open for comparison.
 final class DiffableZipArchive extends DiffableArchive {
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);

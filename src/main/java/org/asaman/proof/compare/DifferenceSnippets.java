@@ -6,17 +6,17 @@ import java.util.List;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Short printable forms of what archives hold.
+/// Short, printable excerpts of the left and right side of a difference.
 record DifferenceSnippets(String left, String right) {
-  /// The longest text of one side.
+  /// The maximum length of one excerpt.
   static final int MAX_CHARS = 200;
 
-  /// As much of a text is kept before the first difference.
+  /// The number of characters that an excerpt keeps before the first difference.
   private static final int LEADING_CONTEXT_CHARS = 60;
 
   private static final int MAX_HEX_BYTES = 16;
 
-  /// Two texts, cut so that the first difference can be seen.
+  /// Shortens two strings so that their first difference stays visible.
   static DifferenceSnippets of(String left, String right) {
     int mismatchIndex = Arrays.mismatch(left.toCharArray(), right.toCharArray());
     int commonPrefixLength = mismatchIndex < 0 ? left.length() : mismatchIndex;
@@ -28,7 +28,7 @@ record DifferenceSnippets(String left, String right) {
     return new DifferenceSnippets(abbreviate(left, startIndex), abbreviate(right, startIndex));
   }
 
-  /// One text, printable and cut after [#MAX_CHARS].
+  /// Escapes unprintable characters and truncates the result to [#MAX_CHARS].
   static String abbreviate(String abbreviate) {
     return abbreviate(abbreviate, 0);
   }
@@ -55,7 +55,8 @@ record DifferenceSnippets(String left, String right) {
             + (end < bytes.length ? " …" : "");
   }
 
-  /// A difference with short and printable texts.
+  /// Creates an [ArchiveDifference] whose location and values are escaped and truncated for
+  /// display.
   static ArchiveDifference createDifference(
       String member, ArchiveDifference.Kind kind, String location, String left, String right) {
     return createDifference(member, kind, location, left, right, List.of());

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What the debug information (DWARF 2 to 5) says of one compiled source file.
+/// The compiler details that DWARF debug information (versions 2 to 5) records for one source file.
 ///
-/// @param producer the compiler and its options
-/// @param compilationDirectory where the compiler ran
+/// @param producer the compiler's name, version and options
+/// @param compilationDirectory the compiler's working directory
 record DwarfCompileUnit(String producer, String compilationDirectory) {
   private static final int DW_AT_PRODUCER = 0x25;
   private static final int DW_AT_COMP_DIR = 0x1b;
@@ -23,7 +23,8 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
   private static final int MAX_ATTRIBUTES = 64;
   private static final int MAX_STRING_BYTES = 4096;
 
-  /// The first unit in C or C++. Linkers put a project's own files before its libraries.
+  /// Returns the first unit that GCC compiled from C or C++. That unit normally belongs to the
+  /// project itself, because linkers place libraries last.
   static Optional<DwarfCompileUnit> findFirstGccUnit(Function<String, byte[]> sections) {
     ByteBuffer debugInfo =
         ByteBuffer.wrap(sections.apply(".debug_info")).order(ByteOrder.LITTLE_ENDIAN);
@@ -37,7 +38,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
         debugInfo.position(nextUnitOffset);
       }
     } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException _) {
-      // Damaged or unknown debug information gives no hint.
+      // Treat corrupt or unsupported debug information as absent.
     }
     return Optional.empty();
   }
@@ -61,10 +62,11 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
         attributeValues.getOrDefault((long) DW_AT_COMP_DIR, ""));
   }
 
-  /// The form of each attribute of one abbreviation.
+  /// Reads one entry of `.debug_abbrev`. Returns a map from each attribute code (`DW_AT_*`) to its
+  /// encoding (`DW_FORM_*`).
   private static Map<Long, Integer> readAttributeForms(ByteBuffer abbreviations) {
-    long _ = readUleb128(abbreviations); // the tag
-    skip(abbreviations, 1); // whether it has children
+    long _ = readUleb128(abbreviations); // Skip the DW_TAG code.
+    skip(abbreviations, 1); // Skip the DW_CHILDREN flag.
     Map<Long, Integer> formByAttribute = new LinkedHashMap<>();
     while (formByAttribute.size() < MAX_ATTRIBUTES) {
       long attributeCode = readUleb128(abbreviations);
@@ -80,12 +82,13 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
     throw new IllegalArgumentException("too many attributes");
   }
 
-  /// Reads one value. All but strings are empty.
+  /// Reads one attribute value. Returns the value if it is a string, and an empty string for any
+  /// other type.
   private static String readAttributeValue(
       int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
     String text = "";
     switch (form) {
-      case 0x08 -> { // string
+      case 0x08 -> { // DW_FORM_string
         text =
             ElfSectionReader.readCString(
                 sections.apply(".debug_info"), debugInfo.position(), MAX_STRING_BYTES);
@@ -99,14 +102,16 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
           text =
               ElfSectionReader.readCString(
                   sections.apply(".debug_line_str"), debugInfo.getInt(), MAX_STRING_BYTES);
-      case 0x0b, 0x0c -> skip(debugInfo, 1); // data1, flag
-      case 0x05 -> skip(debugInfo, 2); // data2
-      case 0x06, 0x17 -> skip(debugInfo, 4); // data4, sec_offset
-      case 0x01, 0x07 -> skip(debugInfo, 8); // addr, data8
-      case 0x0d, 0x0f -> { // sdata, udata
+      case 0x0b, 0x0c -> skip(debugInfo, 1); // DW_FORM_data1, DW_FORM_flag
+      case 0x05 -> skip(debugInfo, 2); // DW_FORM_data2
+      case 0x06, 0x17 -> skip(debugInfo, 4); // DW_FORM_data4, DW_FORM_sec_offset
+      case 0x01, 0x07 -> skip(debugInfo, 8); // DW_FORM_addr, DW_FORM_data8
+      case 0x0d, 0x0f -> { // DW_FORM_sdata, DW_FORM_udata
         long _ = readUleb128(debugInfo);
       }
-      case 0x19, DW_FORM_IMPLICIT_CONST -> {} // flag_present and implicit_const take no space
+      case 0x19,
+          DW_FORM_IMPLICIT_CONST -> {} // DW_FORM_flag_present and DW_FORM_implicit_const occupy no
+                                       // bytes.
       default -> throw new IllegalArgumentException("unknown form " + form);
     }
     return text;
@@ -116,7 +121,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
     bytes.position(bytes.position() + count);
   }
 
-  /// An unsigned LEB128 number.
+  /// Reads an unsigned integer in DWARF's variable-length LEB128 encoding.
   private static long readUleb128(ByteBuffer bytes) {
     long value = 0;
     for (int shift = 0; ; shift += 7) {

@@ -18,21 +18,18 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.formats.requirements.Version;
 
-/// What an ELF file says of its own build. A publisher can forge all of it.
+/// The compiler versions, options and build paths found in an ELF file. A publisher can forge all
+/// of these values.
 ///
-/// @param unstableRustVersion such as `1.93.0-nightly`
-/// @param gccOptions of GCC; empty without debug information
-/// @param compilationDirectory the folder in which the compiler ran
-/// @param pythonIncludeDirectory the folder of Python's headers
-/// @param cargoRegistryDirectory the folder in which Cargo unpacked crates
-/// @param cargoGitCheckouts the same for each repository with crates
-/// @param crateVersions the folders of the crates that its messages name, such as `memchr-2.7.5`
-/// @param cythonVersion the version of Cython that wrote the C source
-/// @param mypycModules the Python modules that mypyc compiled into it, in their order and as C
-///   names
-/// @param sourceFileStems the source files without their suffixes, in the order in which they were
-///   linked
-/// @param buildMarkers whether it names each of a few libraries and functions that reveal options
+/// @param unstableRustVersion a Rust pre-release, such as `1.93.0-nightly`
+/// @param gccOptions the GCC options; empty if the file has no debug information
+/// @param compilationDirectory the compiler's working directory
+/// @param cargoRegistryDirectory the directory into which Cargo unpacked crates
+/// @param cargoGitCheckouts the directories into which Cargo checked out Git dependencies
+/// @param crateVersions the crates named in the file's strings, such as `memchr-2.7.5`
+/// @param mypycModules the C names of the modules that mypyc compiled, in order
+/// @param sourceFileStems the source file names without extensions, in link order
+/// @param buildMarkers the byte patterns found in the file that reveal build options
 public record ElfCompilerInfo(
     Optional<String> gccVersion,
     Optional<String> rustVersion,
@@ -72,7 +69,8 @@ public record ElfCompilerInfo(
   private static final Pattern PYTHON_VERSION =
       Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
-  /// Rust's strings have no end mark, so only known beginnings show where a path starts.
+  /// Matches the usual locations of `CARGO_HOME_REGEX`. Rust strings are not NUL-terminated, so
+  /// only a known prefix shows where a path starts.
   private static final String CARGO_HOME_REGEX =
       "(?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo";
 
@@ -83,22 +81,27 @@ public record ElfCompilerInfo(
   private static final Pattern CYTHON_VERSION =
       Pattern.compile("_cython_(\\d{1,2}_\\d{1,2}_\\d{1,2})[.\0]");
 
-  /// A name in a table of symbols, or a piece of code.
+  /// A string or instruction sequence whose presence in an ELF section reveals how the file was
+  /// built.
   public enum BuildMarker {
-    /// The manylinux images have its GCC.
+    /// The file was compiled by Red Hat's GCC, which the manylinux images use.
     RED_HAT(".comment", " (Red Hat "),
     THREADS(".dynstr", "libpthread.so.0\0"),
     ASSERTIONS(".dynstr", "__assert_fail\0"),
-    /// `std::string` in the layout from before C++11.
+    /// The file uses the pre-C++11 ABI of `std::string`.
     OLD_STRINGS(".dynstr", "\0_ZNSs"),
-    /// A copy of this function is left only without optimisation.
+    /// The file contains a copy of the inline function `Py_TYPE`, which happens only in unoptimized
+    /// builds.
     NOT_INLINED(".strtab", "\0Py_TYPE\0"),
 
-    /// The first constant of GCC's function that counts bits, in its form without vector registers.
+    /// The file contains the non-vectorized form of GCC's bit-counting (popcount) function,
+    /// recognized by the constant `0x5555555555555555`.
     PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
-    /// The last instructions of the start-up code of a distribution's GCC.
+    /// The file contains the padded startup code that a Linux distribution's GCC adds, recognized
+    /// by the final `ret; nop; jmp`.
     ALIGNED_START_UP(".text", "\303\017\037\200\0\0\0\0\351\173\377\377\377"),
-    /// The same with protection of the control flow.
+    /// The file contains GCC's startup code with control-flow protection, recognized by the final
+    /// `endbr64; jmp`.
     LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
     private final String sectionName;
@@ -109,14 +112,16 @@ public record ElfCompilerInfo(
       this.bytePattern = bytePattern;
     }
 
-    /// Newer Pythons export `Py_TYPE`. An import of it says nothing about optimisation.
+    /// Returns true if the ELF sections contain this marker. An imported `Py_TYPE` does not count
+    /// as [#NOT_INLINED], because newer Python versions export that function.
     private boolean isPresentIn(Function<String, String> sections) {
       return sections.apply(sectionName).contains(bytePattern)
           && !(this == NOT_INLINED && sections.apply(".dynstr").contains(bytePattern));
     }
   }
 
-  /// Empty unless it is a readable ELF file for x86-64.
+  /// Extracts the compiler information, or returns empty if `file` is not a readable x86-64 ELF
+  /// file.
   public static Optional<ElfCompilerInfo> of(byte[] file) {
     Map<String, ElfSectionReader.Section> sections;
     try {
@@ -141,7 +146,8 @@ public record ElfCompilerInfo(
 
     return Optional.of(
         new ElfCompilerInfo(
-            // The C library's start-up files name an older GCC.
+            // Without debug information, take the newest GCC in `.comment`, because libc's startup
+            // files add an older version.
             findMatches(DWARF_PRODUCER_VERSION, producer)
                 .findFirst()
                 .or(() ->
@@ -181,7 +187,7 @@ public record ElfCompilerInfo(
         .toList();
   }
 
-  /// The version of Python's headers, if their folder names it.
+  /// Returns the Python version that appears in the path of the Python include directory, if any.
   public Optional<String> pythonVersion() {
     return pythonIncludeDirectory.flatMap(
         directory -> findMatches(PYTHON_VERSION, directory).findFirst());

@@ -15,17 +15,20 @@ import java.util.stream.Collectors;
 import org.asaman.proof.model.ArchiveDifference;
 import org.jspecify.annotations.Nullable;
 
-/// Machine code in ELF files, section by section; what explains the rest comes first.
+/// Compares two ELF files section by section. The sections most likely to reveal the cause of a
+/// difference are reported first.
 record ElfSectionComparer(PerFileDifferenceCollector differences) {
   private static final Pattern PRINTABLE_STRING = Pattern.compile("[\t -~]{4,}");
   private static final int MAX_STRING_CHARS = 300;
   private static final int MAX_STRINGS = 100_000;
   private static final String BUILD_ID_SECTION = ".note.gnu.build-id";
 
-  /// Where the id begins in its note: after three numbers and the name "GNU".
+  /// The byte offset of the build ID in its ELF note, after three 4-byte header fields and the name
+  /// "GNU".
   private static final int BUILD_ID_OFFSET = 16;
 
-  /// Sections of texts that tell of paths, compilers and times, the most telling ones first.
+  /// The sections whose strings reveal build paths, compiler versions and timestamps, most
+  /// informative first.
   private static final List<String> STRING_SECTIONS_BY_PRIORITY =
       List.of(
           ".comment",
@@ -37,7 +40,8 @@ record ElfSectionComparer(PerFileDifferenceCollector differences) {
           ".dynamic",
           ".data");
 
-  /// One difference for each section that differs, or for what is outside of them.
+  /// Returns one difference per differing section. If all sections are equal, reports the first
+  /// differing byte of the files instead.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
     Map<String, ElfSectionReader.Section> leftSections = ElfSectionReader.readSections(left);
@@ -120,7 +124,8 @@ record ElfSectionComparer(PerFileDifferenceCollector differences) {
     return HexFormat.of().formatHex(note, BUILD_ID_OFFSET, note.length);
   }
 
-  /// Tells the texts that only one side has; false if there are none.
+  /// Reports the printable strings that occur in only one of the two sections. Returns false if
+  /// there are none.
   private boolean reportDifferingStrings(String location, byte[] left, byte[] right) {
     Set<String> leftStrings = extractStrings(left);
     Set<String> rightStrings = extractStrings(right);

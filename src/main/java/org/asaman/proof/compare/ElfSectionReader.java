@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.InflaterInputStream;
 
-/// Reads the sections of an ELF file, of 32 or 64 bits, of either byte order.
+/// Reads the sections of a 32-bit or 64-bit ELF file in either byte order.
 final class ElfSectionReader {
   private static final int ELF_MAGIC = 0x7f << 24 | 'E' << 16 | 'L' << 8 | 'F';
   private static final int MAX_NAME_BYTES = 200;
@@ -22,7 +22,8 @@ final class ElfSectionReader {
   private final ByteBuffer file;
   private final boolean is64Bit;
 
-  /// The bytes that the contents of sections may still have; honest ones do not overlap.
+  /// The number of section bytes that may still be read. The limit keeps a malicious file with
+  /// overlapping sections from exhausting memory.
   private long remainingContentBytes;
 
   private ElfSectionReader(byte[] content) {
@@ -32,8 +33,10 @@ final class ElfSectionReader {
     this.remainingContentBytes = 2L * content.length + MAX_DECOMPRESSED_BYTES;
   }
 
-  /// What a header in the table of sections tells of: `size` bytes at `offset` in the file, and at
-  /// `address` in memory. The content may be none or, where it was packed, larger.
+  /// An ELF section of `size` bytes, stored at `offset` in the file and loaded at `address` in
+  /// memory.
+  ///
+  /// `content` holds the decompressed bytes, and is empty for a section such as `.bss`.
   final class Section {
     final int flags;
     final int address;
@@ -49,7 +52,7 @@ final class ElfSectionReader {
       size = readWord(headerOffset + (is64Bit ? 32 : 20));
       byte[] bytes = new byte[0];
       if (type != SHT_NOBITS && type != 0) {
-        // Whether the file has so many bytes is checked before memory is taken for them.
+        // Slice first: the bounds check rejects a forged size before any memory is allocated.
         ByteBuffer slice = file.slice(offset, size);
         bytes = new byte[size];
         slice.get(bytes);
@@ -62,7 +65,7 @@ final class ElfSectionReader {
     }
   }
 
-  /// The sections by name, a number added where there are several of a name.
+  /// Returns the sections by name. A repeated name gets a numeric suffix, such as `.text#2`.
   static Map<String, Section> readSections(byte[] content) throws IOException {
     if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != ELF_MAGIC) {
       throw new IOException("is no ELF file");
@@ -95,7 +98,7 @@ final class ElfSectionReader {
     return sections;
   }
 
-  /// A number that is as wide as the file's addresses.
+  /// Reads an address-sized integer: 8 bytes in a 64-bit file, and 4 bytes in a 32-bit file.
   private int readWord(int position) {
     return Math.toIntExact(
         is64Bit ? file.getLong(position) : Integer.toUnsignedLong(file.getInt(position)));
@@ -109,8 +112,8 @@ final class ElfSectionReader {
     return new String(stringTable, start, end - start, StandardCharsets.UTF_8);
   }
 
-  /// The content of a packed section, after its header; the packed bytes if they are none of
-  /// zlib's.
+  /// Decompresses a zlib-compressed section. Returns the input unchanged if it is not valid zlib
+  /// data.
   private byte[] decompress(byte[] compressedBytes) {
     int headerSize = is64Bit ? 24 : 12;
     try (InputStream in =

@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.wheel.BundledLibrary;
 
-/// What can be seen of an ELF file without running it, whichever compiler wrote it: what it
-/// exports, imports and needs, how its sections may be used, and its texts.
+/// Compares ELF files by properties that do not depend on the compiler: exports, imports, needed
+/// libraries, section permissions and strings.
 ///
-/// Two files that agree in all of that may still differ in what their functions do.
+/// Two files that match in these properties may still behave differently.
 public final class ElfSymbolAndStringComparer {
   private static final int PT_LOAD = 1;
   private static final int PT_DYNAMIC = 2;
@@ -35,28 +35,32 @@ public final class ElfSymbolAndStringComparer {
   private static final int SHF_ALLOC = 2;
   private static final int SHF_EXECINSTR = 4;
 
-  /// Texts shorter than this come about by chance, or are put into instructions.
+  /// The minimum length of a compared string. Shorter strings occur by chance in binary data, or
+  /// are inlined into instructions.
   private static final int MIN_WORD_CHARS = 6;
 
   private static final int NGRAM_CHARS = 4;
 
-  /// Longer texts are data, and no place of a source file.
+  /// The maximum length of a string that can be treated as a source file path.
   private static final int MAX_SOURCE_PATH_CHARS = 4096;
 
-  /// Sections that hold no text of the program's: tables of compilers and linkers.
+  /// Matches the names of sections that hold compiler and linker tables rather than the program's
+  /// strings.
   private static final Pattern TOOLCHAIN_SECTION =
       Pattern.compile(
           "\\.(dynamic|dynstr|dynsym|hash|interp|gcc_except_table|(gnu|rela?|eh_frame|note|got|plt|init|fini|ctors|dtors)\\b.*)");
 
-  /// A word has one seam for so many characters at most.
+  /// A word may consist of several strings that the compiler joined. One such join is tolerated per
+  /// this many characters.
   private static final int MIN_CHARS_PER_JOIN = 9;
 
-  /// The C and C++ libraries, of which some systems have more files than others.
+  /// Matches the C and C++ runtime libraries. They are ignored because systems split them into
+  /// different sets of files.
   private static final Pattern SYSTEM_LIBRARY =
       Pattern.compile("lib(c|m|dl|rt|util|pthread|gcc_s|stdc\\+\\+)\\.so\\.\\d+|ld-linux.*");
 
-  /// Libraries that publishers link into machine code, by a text or an export that each has; some
-  /// tell their version.
+  /// Maps each library that is often linked statically to a string or symbol that identifies it.
+  /// Group 1 captures the version, or is empty.
   private static final Map<String, Pattern> LIBRARY_SIGNATURES =
       Map.of(
           "OpenSSL",
@@ -81,7 +85,8 @@ public final class ElfSymbolAndStringComparer {
   private static final Pattern BUNDLED_LIBRARY_RPATH =
       Pattern.compile("\\$ORIGIN/(\\.\\./)*[\\w.-]+\\.libs");
 
-  /// What compilers, the C library and Cython put in, each in their own way.
+  /// Matches symbols whose presence depends on the compiler, libc or Cython rather than on the
+  /// source code.
   private static final Pattern TOOLCHAIN_SYMBOL =
       Pattern.compile(
           "_(init|fini|edata|end|start|ITM_.*|_gmon_start__|_cxa_finalize|_bss_start|Jv_.*)"
@@ -93,7 +98,8 @@ public final class ElfSymbolAndStringComparer {
               + "|_?Py(Unicode|Long|Float|Tuple|List|Dict|Set|Bytes|Bool|Slice)_[A-Za-z]+"
               + "|_ZNK?St\\d+(exception|bad_|logic_|runtime_|out_of_|length_).*|_Zd[la].*|_Zn[wa].*|__gxx_personality_v0|__cxa_.*|__gcc_.*");
 
-  /// The place of a source file, and what the C++ library says.
+  /// Matches strings that vary between builds: source file paths and error messages of the C++
+  /// standard library.
   private static final Pattern BUILD_DEPENDENT_STRING =
       Pattern.compile(
           "(?!.*://).*/.*\\.(rs|c|h|cc|cpp|cxx|hpp|pyx|pxd|pxi|py)\\b.*|basic_string::.*|vector::.*");
@@ -101,21 +107,22 @@ public final class ElfSymbolAndStringComparer {
   private static final Pattern CARGO_PATH_PREFIX =
       Pattern.compile("(/root|/home/[^/]+)?/\\.cargo/(registry/src|git/checkouts)/[^/]+/");
 
-  /// What the standard library of Rust reads.
+  /// Matches the system files that Rust's standard library reads.
   private static final Pattern RUST_STDLIB_SYSTEM_PATH =
       Pattern.compile("/proc/self/(maps|exe|cgroup|mountinfo)|/etc/localtime");
 
-  /// The release of Cython that made the C code.
+  /// Matches the Cython version embedded in generated code, such as `_cython_3_0_11.`.
   private static final Pattern CYTHON_VERSION_MARKER = Pattern.compile("_cython_\\d+(_\\w+)?\\.");
 
-  /// Signs around a word are often no part of it, but numbers beside it.
+  /// Matches punctuation at either end of a word. Such characters are often adjacent binary data
+  /// that happens to be printable.
   private static final Pattern SURROUNDING_PUNCTUATION =
       Pattern.compile("^[^\\w/.$%~-]+|[^\\w/.)%~-]+$");
 
   private static final Pattern TOP_LEVEL_DOMAIN =
       Pattern.compile("\\.(com|net|org|io|sh|dev|me|example)(/|:|$)");
 
-  /// An address, a command or a file of the system.
+  /// Matches a URL, a host name, or a system path such as `/bin/sh`.
   private static final Pattern EXTERNAL_RESOURCE =
       Pattern.compile(
           "(https?|[a-z]{2,4})://[\\w.-]*|/(bin|etc|tmp|home|proc|var)/[\\w./-]*"
@@ -141,8 +148,8 @@ public final class ElfSymbolAndStringComparer {
     requireSectionsMatchSegments(ByteBuffer.wrap(content).order(byteOrder));
   }
 
-  /// Only people read the table of sections; what a system loads stands elsewhere, and must be the
-  /// same.
+  /// Throws if the section headers disagree with the segments that are loaded into memory. The
+  /// loader ignores section headers, so forged ones could hide code from this comparison.
   private void requireSectionsMatchSegments(ByteBuffer file) throws IOException {
     int programHeadersOffset = Math.toIntExact(is64Bit ? file.getLong(32) : file.getInt(28));
     int entrySize = file.getShort(is64Bit ? 54 : 42);
@@ -191,7 +198,8 @@ public final class ElfSymbolAndStringComparer {
     return section;
   }
 
-  /// What the first file has and the second does not explain, a line each; empty if they agree.
+  /// Returns one message for each library, symbol, writable code section or string that `file` has
+  /// and `reference` lacks.
   public static List<String> findAdditions(byte[] file, byte[] reference) {
     try {
       return new ElfSymbolAndStringComparer(file)
@@ -201,9 +209,11 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
-  /// The few traits of a file that rarely change from one honest release to the next.
+  /// The security-relevant properties of an ELF file, which rarely change between legitimate
+  /// releases.
   ///
-  /// @param riskyImports those that start processes, open sockets, or load or run other code
+  /// @param riskyImports the imported functions that start processes, open sockets, or load or run
+  ///   other code
   public record RiskIndicators(
       boolean readable,
       Set<String> riskyImports,
@@ -233,7 +243,8 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
-  /// The known libraries that are linked into a file, each with its version if it shows.
+  /// Returns the well-known libraries that are statically linked into an ELF file, with the version
+  /// if detectable, such as `zlib 1.3.1`.
   public static Set<String> findStaticLibraries(byte[] file) {
     try {
       return new ElfSymbolAndStringComparer(file).detectStaticLibraries();
@@ -242,7 +253,8 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
-  /// The libraries that a file loads, without the C and C++ libraries.
+  /// Returns the shared libraries that an ELF file loads, except the C and C++ runtime. A custom
+  /// library search path is listed as `path DIRECTORY`.
   public static Set<String> findNeededLibraries(byte[] file) {
     try {
       return new ElfSymbolAndStringComparer(file).readNeededLibraries();
@@ -305,8 +317,8 @@ public final class ElfSymbolAndStringComparer {
         .forEach(name -> additions.add(messagePrefix + name));
   }
 
-  /// Whether another file has each part of a word, but for a few that lie over a seam: some
-  /// compilers put texts together without anything between them, in any order.
+  /// Returns true if `knownNgrams` contains the 4-character substrings of `word`. A few short gaps
+  /// are tolerated, because some compilers concatenate strings in any order without separators.
   private static boolean consistsOfKnownNgrams(String word, BitSet knownNgrams) {
     int joinCount = 0;
     int consecutiveMisses = 0;
@@ -329,7 +341,8 @@ public final class ElfSymbolAndStringComparer {
         | text.charAt(index + 3);
   }
 
-  /// Every four characters in a row that its texts and instructions have, as the bits of a number.
+  /// Returns the set of all printable 4-character sequences in the data and code sections, indexed
+  /// by [#encodeNgram].
   private BitSet collectNgrams() {
     BitSet ngrams = new BitSet(1 << 28);
     Matcher matcher = PRINTABLE_STRING.matcher(concatenateDataSections(".text"));
@@ -354,7 +367,7 @@ public final class ElfSymbolAndStringComparer {
       long tag = is64Bit ? entries.getLong() : entries.getInt();
       long value = is64Bit ? entries.getLong() : entries.getInt();
       if (tag == DT_NEEDED) {
-        // The system has a library by its first number alone.
+        // Keep only the major version, as system library names do: libz.so.1.3 becomes libz.so.1.
         String library =
             BundledLibrary.originalName(readDynamicString((int) value))
                 .replaceFirst("(\\.so\\.\\d+)[.0-9a-z]+$", "$1");
@@ -369,7 +382,8 @@ public final class ElfSymbolAndStringComparer {
     return libraries;
   }
 
-  /// @param selectExports whether they are the file's own, or another's
+  /// Returns the exported symbol names if `selectExports` is true, and the imported symbol names
+  /// otherwise.
   private Set<String> readDynamicSymbols(boolean selectExports) {
     ByteBuffer entries = readSection(".dynsym");
     int entrySize = is64Bit ? 24 : 16;
@@ -378,12 +392,12 @@ public final class ElfSymbolAndStringComparer {
         entryOffset + entrySize <= entries.limit();
         entryOffset += entrySize) {
       boolean isDefined = entries.getShort(entryOffset + (is64Bit ? 6 : 14)) != 0;
-      boolean isWeak =
-          entries.get(entryOffset + (is64Bit ? 4 : 12)) >> 4
-              == STB_WEAK; // each file may have its own
+      // Weak definitions vary between builds.
+      boolean isWeak = entries.get(entryOffset + (is64Bit ? 4 : 12)) >> 4 == STB_WEAK;
       String name = readDynamicString(entries.getInt(entryOffset));
       if (isDefined == selectExports && !(isWeak && selectExports) && !name.isEmpty()) {
-        symbols.add(name.replaceFirst("^__(\\w+)_chk$", "$1")); // the same function, with checks
+        // Treat a fortified function such as __memcpy_chk as plain memcpy.
+        symbols.add(name.replaceFirst("^__(\\w+)_chk$", "$1"));
       }
     }
     return symbols;
@@ -393,7 +407,7 @@ public final class ElfSymbolAndStringComparer {
     return ElfSectionReader.readCString(readSection(".dynstr").array(), start, Integer.MAX_VALUE);
   }
 
-  /// Code that can be written, and data that can be run.
+  /// Returns a description of each section that is both writable and executable.
   private Set<String> describeWritableCodeSections() {
     return sections.entrySet().stream()
         .filter(section ->
@@ -402,13 +416,16 @@ public final class ElfSymbolAndStringComparer {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Each release of Rust puts texts of its own into every file.
+  /// Returns true if rustc compiled the file. Such files need a looser string comparison, because
+  /// each Rust version embeds different strings.
   private boolean isCompiledByRust() {
     return new String(readSection(".comment").array(), StandardCharsets.ISO_8859_1)
         .contains("rustc ");
   }
 
-  /// @param extraSectionName one more section
+  /// Returns the contents of all data sections as one string, separated by NUL.
+  ///
+  /// @param extraSectionName another section to include, or an empty string
   private String concatenateDataSections(String extraSectionName) {
     StringBuilder text = new StringBuilder();
     sections.forEach((name, section) -> {
@@ -424,7 +441,8 @@ public final class ElfSymbolAndStringComparer {
         && !TOOLCHAIN_SECTION.matcher(name).matches();
   }
 
-  /// The words of its texts, without places of the build.
+  /// Returns the readable words in the data sections, except build-dependent ones such as source
+  /// file paths.
   private Set<String> extractWords() {
     return WORD.matcher(concatenateDataSections(""))
         .results()
@@ -439,7 +457,8 @@ public final class ElfSymbolAndStringComparer {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Numbers look like words now and then, though not like readable ones.
+  /// Returns true if at least two thirds of the characters are letters or digits. This filters out
+  /// binary data that happens to be printable.
   private static boolean looksLikeText(String word) {
     return 3 * word.chars().filter(Character::isLetterOrDigit).count() >= 2L * word.length();
   }

@@ -14,20 +14,21 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Explains in what two contents differ: by what they are, else as text, else as bytes.
+/// Compares the contents of two files. Tries a format-specific comparison (archive, metadata, JSON
+/// or ELF), then a text diff, then raw bytes.
 record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
   private static final int MAX_NESTING_DEPTH = 4;
 
-  /// One way to explain; it gives nothing where it finds nothing, and fails where a content is not
-  /// what it seemed to be.
+  /// Compares two files as one particular format. Throws `IOException` if either file is not in
+  /// that format.
   private interface ComparisonStrategy {
     List<ArchiveDifference> findDifferences() throws IOException;
   }
 
-  /// Explains two contents that differ.
+  /// Reports the differences between two files that are known to be unequal.
   ///
-  /// @param displayPath the path by which the member is told
-  /// @param path the path in the innermost archive
+  /// @param displayPath the path shown in the report
+  /// @param path the file's path in the innermost archive
   void reportDifferences(String displayPath, String path, byte[] left, byte[] right, int depth) {
     if ((depth < MAX_NESTING_DEPTH && tryCompareAsArchives(displayPath, path, left, right, depth))
         || tryStrategy(() -> compareKnownFormat(displayPath, path, left, right))
@@ -78,8 +79,8 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
         : sectionDifferences;
   }
 
-  /// Looks into two nested archives; false if they are none, one of them cannot be read, or nothing
-  /// was found.
+  /// Compares two files as nested archives. Returns false if they are not readable archives or if
+  /// no difference was found.
   private boolean tryCompareAsArchives(
       String displayPath, String path, byte[] left, byte[] right, int depth) {
     Optional<String> suffix =
@@ -124,7 +125,8 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
     }
   }
 
-  /// Two single files that are packed by gzip.
+  /// Compares the headers and decompressed contents of two gzip files. Returns true if a difference
+  /// was reported.
   private boolean tryCompareAsGzip(
       String displayPath, String path, byte[] left, byte[] right, int depth) {
     try (StrictGzipInputStream leftInput =

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What the names of files and members say of what they hold.
+/// Recognizes zip archives, tar archives and wheel `RECORD` files by name.
 final class FileNameClassifier {
   private static final List<String> ZIP_SUFFIXES = List.of(".whl", ".zip", ".jar", ".egg");
   private static final List<String> TAR_SUFFIXES =
@@ -14,7 +14,6 @@ final class FileNameClassifier {
 
   private FileNameClassifier() {}
 
-  /// Whether a name ends so, in upper or lower case.
   static boolean endsWithIgnoreCase(String name, String suffix) {
     return name.toLowerCase(Locale.ROOT).endsWith(suffix);
   }

@@ -13,7 +13,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// JSON, such as an SBOM, by the paths of its fields.
+/// Compares two JSON documents, such as SBOMs, field by field.
 record JsonFieldComparer(PerFileDifferenceCollector differences) {
   private static final int MAX_JSON_BYTES = 16 << 20;
   private static final Pattern UNQUOTED_FIELD_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]*");
@@ -26,7 +26,7 @@ record JsonFieldComparer(PerFileDifferenceCollector differences) {
               DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .build();
 
-  /// One difference for each value that differs; none if only the writing does.
+  /// Returns one difference per differing JSON value. Formatting and key order are ignored.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
     JsonFieldComparer comparer =
@@ -63,7 +63,7 @@ record JsonFieldComparer(PerFileDifferenceCollector differences) {
     }
   }
 
-  /// A path that is too long to be told is not made longer.
+  /// Appends a segment to a JSON path, unless the path is already too long to display.
   private static String appendPathSegment(String path, String segment) {
     return path.length() > DifferenceSnippets.MAX_CHARS
         ? path

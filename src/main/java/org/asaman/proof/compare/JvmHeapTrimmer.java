@@ -1,14 +1,15 @@
 package org.asaman.proof.compare;
 
-/// Keeps a long run small. The JVM's serial collector lets the heap grow to its limit before it
-/// frees what is done: the lists of archives, and the copies of large modules.
+/// Keeps memory use low in long runs by triggering garbage collection. Otherwise the serial
+/// collector lets the heap grow to its limit before freeing archive listings and large binaries.
 public final class JvmHeapTrimmer {
   private static final long MIN_GROWTH_BYTES = 64L << 20;
   private static long usedBytesAfterLastGc;
 
   private JvmHeapTrimmer() {}
 
-  /// Call it between two pieces of work.
+  /// Runs the garbage collector if heap use has grown substantially since the last trim. Call this
+  /// method between tasks.
   public static synchronized void trim() {
     if (usedHeapBytes()
         > usedBytesAfterLastGc + Math.max(MIN_GROWTH_BYTES, usedBytesAfterLastGc / 2)) {

@@ -10,7 +10,7 @@ import org.asaman.proof.machine.ElfEquivalenceResult;
 import org.asaman.proof.model.ArchiveDifference;
 import org.asaman.proof.model.MachineCodeEquivalenceReport;
 
-/// Turns a comparison of machine code into what reports show.
+/// Converts the result of a machine code comparison into report entries.
 public final class MachineCodeReportFactory {
   private static final int MAX_LISTED_FUNCTIONS = 10;
   private static final int COLUMN_WIDTH = 56;
@@ -36,7 +36,8 @@ public final class MachineCodeReportFactory {
         List.copyOf(publishedOnlyLibraries));
   }
 
-  /// The first functions that differ, with their instructions side by side. `!` marks a difference.
+  /// Returns a side-by-side disassembly for each of the first differing functions. `!` marks an
+  /// instruction that differs.
   public static List<ArchiveDifference> formatFunctionDiffs(
       String member, ElfEquivalenceResult comparison) {
     String rowFormat = "%s %-" + COLUMN_WIDTH + "s | %s";
@@ -57,7 +58,8 @@ public final class MachineCodeReportFactory {
         .toList();
   }
 
-  /// The count of equal functions and the listings, as `asaman diff` shows them.
+  /// Compares the functions of two ELF files for `asaman diff`. Returns a summary, followed by the
+  /// disassembly of differing functions.
   static List<ArchiveDifference> compareFunctions(String member, byte[] left, byte[] right) {
     ElfEquivalenceResult comparison = ElfEquivalenceProver.compare(left, right);
     ArchiveDifference summary =

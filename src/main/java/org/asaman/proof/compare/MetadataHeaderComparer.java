@@ -12,13 +12,14 @@ import java.util.regex.Pattern;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// METADATA, PKG-INFO and WHEEL, field by field.
+/// Compares two `METADATA`, `PKG-INFO` or `WHEEL` files field by field.
 final class MetadataHeaderComparer {
   private static final Pattern WORD_START = Pattern.compile("(^|-)[a-z]");
 
   private MetadataHeaderComparer() {}
 
-  /// One difference for each field that differs, one for the description after them.
+  /// Returns one difference per differing header field, plus one if the description after the
+  /// headers differs.
   static List<ArchiveDifference> compare(
       String member, ArchiveDifference.Kind kind, byte[] left, byte[] right) throws IOException {
     String leftBody = extractBody(TextLineComparer.decodeText(left));
@@ -53,7 +54,7 @@ final class MetadataHeaderComparer {
     return differences.finish("fields");
   }
 
-  /// The values by the field's name in the usual spelling, in the order of the first of each.
+  /// Returns the header values grouped by normalized field name, in order of first appearance.
   private static Map<String, List<String>> parseFields(byte[] content) {
     Map<String, List<String>> fields = new LinkedHashMap<>();
     for (PackageMetadataHeaders.Field field : PackageMetadataHeaders.parse(content).fields()) {
@@ -64,7 +65,7 @@ final class MetadataHeaderComparer {
     return fields;
   }
 
-  /// Such as `Requires-Dist`, however it is written.
+  /// Returns a field name in its standard capitalization: `requires-dist` becomes `Requires-Dist`.
   private static String normalizeFieldName(String name) {
     return WORD_START
         .matcher(name.toLowerCase(Locale.ROOT))
@@ -101,7 +102,7 @@ final class MetadataHeaderComparer {
         isMultiline ? TextLineComparer.formatUnifiedDiff(leftValue, rightValue) : List.of());
   }
 
-  /// What is left of some values once each of others has taken one that is equal.
+  /// Returns `values` minus `others`, counting duplicates: `a, a, b` minus `a` is `a, b`.
   private static List<String> subtract(List<String> values, List<String> others) {
     Map<String, Integer> counts = new LinkedHashMap<>();
     others.forEach(other -> counts.merge(other, 1, Integer::sum));

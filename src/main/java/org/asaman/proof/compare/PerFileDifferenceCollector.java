@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// What differs in one member, of which only so many places are told.
+/// Collects the differences within one archive member, up to [#MAX_DIFFERENCES].
 final class PerFileDifferenceCollector {
   static final int MAX_DIFFERENCES = 50;
   private static final int MAX_VALUES_PER_SIDE = 20;
@@ -36,7 +36,8 @@ final class PerFileDifferenceCollector {
     }
   }
 
-  /// Adds a place that has several texts, of which only one side has these.
+  /// Adds one difference that lists the values found only on the left (`-`) and only on the right
+  /// (`+`).
   void add(String location, List<String> onlyLeft, List<String> onlyRight) {
     List<String> lines = new ArrayList<>();
     onlyLeft.stream().limit(MAX_VALUES_PER_SIDE).forEach(text -> lines.add("-" + text));
@@ -50,9 +51,10 @@ final class PerFileDifferenceCollector {
     add(location, left, right, lines);
   }
 
-  /// All that is told; the last entry says how much more there is.
+  /// Returns the collected differences. If the limit was exceeded, a final entry says how many were
+  /// omitted.
   ///
-  /// @param unitName what the places are, such as `lines`
+  /// @param unitName the plural noun for that entry, such as `lines` or `fields`
   List<ArchiveDifference> finish(String unitName) {
     if (omittedCount > 0) {
       differences.add(

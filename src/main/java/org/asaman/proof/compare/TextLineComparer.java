@@ -13,7 +13,7 @@ import java.util.List;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Texts, line by line.
+/// Compares two text files line by line.
 public final class TextLineComparer {
   private static final int MAX_TEXT_BYTES = 8 << 20;
   private static final int MAX_LINES_TO_ALIGN = 4000;
@@ -22,14 +22,15 @@ public final class TextLineComparer {
 
   private TextLineComparer() {}
 
-  /// One difference for each changed line or, where lines came or went, for each hunk of a unified
-  /// diff.
+  /// Returns one difference per changed line. If the line counts differ, returns one difference per
+  /// unified diff hunk instead.
   static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
       throws IOException {
     return compareLines(member, decodeText(left), decodeText(right));
   }
 
-  /// The same, with CRLF read as LF. Empty unless both files are texts.
+  /// Compares two files line by line, treating CRLF as LF. Returns an empty list if either file is
+  /// not text.
   public static List<ArchiveDifference> compareIgnoringLineEndings(
       String member, byte[] left, byte[] right) {
     return ExceptionTranslator.tryRead(() ->
@@ -63,7 +64,8 @@ public final class TextLineComparer {
     return differences.finish("lines");
   }
 
-  /// UTF-8 without a NUL.
+  /// Decodes UTF-8 text. Throws if the content is too large, is malformed or contains a NUL
+  /// character.
   static String decodeText(byte[] content) throws IOException {
     if (content.length > MAX_TEXT_BYTES) {
       throw new IOException("is too long for a text");
@@ -75,7 +77,7 @@ public final class TextLineComparer {
     return text;
   }
 
-  /// The lines of a unified diff that say what became of one text.
+  /// Returns the unified diff of two strings, truncated after [#MAX_DIFF_LINES] lines.
   static List<String> formatUnifiedDiff(String left, String right) {
     return truncateDiff(
         computeHunks(List.of(left.split("\n", -1)), List.of(right.split("\n", -1))).stream()
@@ -83,7 +85,8 @@ public final class TextLineComparer {
             .toList());
   }
 
-  /// The first line of a diff that was removed (`-`) or added (`+`).
+  /// Returns the text of the first removed (`-`) or added (`+`) line of a diff, or an empty string
+  /// if there is none.
   static String findFirstChangedLine(char sign, List<String> diff) {
     return diff.stream()
         .filter(line -> line.charAt(0) == sign)
@@ -106,7 +109,8 @@ public final class TextLineComparer {
     return hunks;
   }
 
-  /// What is too long to be aligned is one change, from the first line that differs to the last.
+  /// Computes the line diff. If the changed region exceeds [#MAX_LINES_TO_ALIGN], the whole region
+  /// becomes a single change.
   private static Patch<String> computePatch(List<String> left, List<String> right) {
     int minLineCount = Math.min(left.size(), right.size());
     int commonPrefixLines = 0;
@@ -133,7 +137,7 @@ public final class TextLineComparer {
     return patch;
   }
 
-  /// The lines of the left text from the first change of a hunk to the last.
+  /// Returns the range of lines that a hunk changes in the left file, such as `lines 3-7`.
   private static String formatLineRange(List<String> hunk) {
     int lineNumber = Integer.parseInt(hunk.getFirst().replaceFirst("@@ -(\\d+).*", "$1"));
     int firstChangedLine = 0;

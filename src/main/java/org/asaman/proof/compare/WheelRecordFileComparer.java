@@ -9,13 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Two RECORD files, row by row, without what follows from differences of other members.
+/// Compares the `RECORD` files of two wheels row by row. Skips the rows of files that are already
+/// reported as different.
 final class WheelRecordFileComparer {
   private WheelRecordFileComparer() {}
 
-  /// Tells rows of members that do not differ themselves, else how the files are written.
+  /// Returns the differences in the rows, row order or formatting of two `RECORD` files.
   ///
-  /// @param differingPaths the paths of members that differ
+  /// @param differingPaths the files whose rows are skipped, because their content is known to
+  ///   differ
   static List<ArchiveDifference> compare(
       String member, byte[] left, byte[] right, Set<String> differingPaths) {
     Map<String, String> leftRows = parseRows(left);
@@ -47,7 +49,8 @@ final class WheelRecordFileComparer {
     return differences.finish("rows");
   }
 
-  /// What stands after the path of each row, by the path; the last one counts of two.
+  /// Maps each path in `RECORD` to its `hash,size` columns. If a path occurs twice, the last row
+  /// wins.
   private static Map<String, String> parseRows(byte[] content) {
     Map<String, String> rows = new LinkedHashMap<>();
     for (String line : new String(content, StandardCharsets.UTF_8).split("\r?\n")) {

@@ -10,10 +10,10 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.model.FindingType;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Who makes a statement, and when.
+/// The signing key, program and timestamp with which attestations are issued.
 ///
-/// @param signingKey signs it, if there is one
-/// @param program the name and version, such as `asaman 1.0.0`
+/// @param signingKey the key to sign with, or empty for unsigned attestations
+/// @param program the program's name and version, such as `asaman 1.0.0`
 public record AttestationAuthor(Optional<SigningKey> signingKey, String program, Instant time) {
   private static final String UNSIGNED_SUFFIX = ".intoto.json";
 
@@ -22,12 +22,12 @@ public record AttestationAuthor(Optional<SigningKey> signingKey, String program,
         signingKey, program, Instant.now(Clock.systemUTC()).truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /// How statements call the holder of a key.
+  /// Returns the URN that identifies the key's owner in attestations.
   static String builderId(VerifyingKey key) {
     return "urn:asaman:builder:" + key.id();
   }
 
-  /// The program's version alone.
+  /// Returns the version without the program name, such as `1.0.0`.
   String programVersion() {
     return program.substring(program.indexOf(' ') + 1);
   }
@@ -38,7 +38,8 @@ public record AttestationAuthor(Optional<SigningKey> signingKey, String program,
         .orElse("urn:asaman:builder:unsigned");
   }
 
-  /// Writes its id and its versions into a part of a statement.
+  /// Writes the builder ID, the asaman version and the version of the verification rules into
+  /// `node`.
   void writeIdentity(ObjectNode node) {
     node.put("id", builderId())
         .putObject("version")
@@ -46,7 +47,7 @@ public record AttestationAuthor(Optional<SigningKey> signingKey, String program,
         .put("rules", String.valueOf(FindingType.RULES_VERSION));
   }
 
-  /// What the files of this author are called after.
+  /// Returns the short key ID used in attestation file names, or `unsigned` if there is no key.
   String shortId() {
     return signingKey.map(authorKey -> authorKey.verifyingKey().shortId()).orElse("unsigned");
   }

@@ -22,30 +22,32 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.RebuiltWheelInfo;
 
-/// A folder of signed statements: `PROJECT/VERSION/WHEEL/` holds what is said of a wheel. Copied to
-/// any web server, others can use it as it is.
+/// A directory of signed attestations, with one `PROJECT/VERSION/WHEEL/` subdirectory per wheel.
+/// Any static web server can publish the directory unchanged.
 public record AttestationFolder(Path root, AttestationAuthor author) {
-  /// How the name of a built wheel ends that is beside the statement on it.
+  /// The file name suffix of a built wheel that is stored next to its attestation.
   static final String WHEEL_SUFFIX = ".whl";
 
   static final String KEYS_DIRECTORY = "keys";
 
-  /// Where a statement on a wheel is, below the folder.
+  /// Returns the relative path of an attestation, such as
+  /// `PROJECT/VERSION/WHEEL/build-KEYID.sigstore.json`.
   static String attestationPath(WheelName wheel, String kind, String authorId, String suffix) {
     return wheelDirectory(wheel) + "/" + kind + "-" + authorId + suffix;
   }
 
-  /// Whether a file is called like the statements in such a folder.
+  /// Returns true for the file name of a signed attestation, such as `build-KEYID.sigstore.json`.
   static boolean isAttestationFileName(String name) {
     return name.matches("(build|rebuild|summary)-[0-9a-f]{16}\\.sigstore\\.json");
   }
 
-  /// Where everything on a wheel is.
+  /// Returns the relative directory that holds a wheel's attestations: `PROJECT/VERSION/WHEEL`.
   public static String wheelDirectory(WheelName wheel) {
     return wheel.name() + "/" + wheel.version() + "/" + wheel.fileName();
   }
 
-  /// Adds a wheel of `asaman build`, with the wheel itself: others can then see what differs.
+  /// Stores the SLSA provenance of a wheel from `asaman build`. Also stores the wheel, so that
+  /// others can compare it with their own build.
   public void addBuildProvenance(BuildRecord record, Path file) {
     WheelName wheel = WheelName.parse(record.wheel().filename());
     String text = author.serialize(SlsaProvenance.createBuildStatement(record, author));
@@ -60,7 +62,8 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     writeIndexPages(wheel);
   }
 
-  /// Adds what came of rebuilding a published wheel.
+  /// Stores the SLSA provenance of a rebuild of a published wheel, and adds or deletes the
+  /// verification summary according to the result.
   public void addRebuildProvenance(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
@@ -89,7 +92,7 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     }
   }
 
-  /// Takes back an earlier summary on a wheel.
+  /// Deletes this author's earlier verification summary for the wheel, if there is one.
   public void deleteVerificationSummary(WheelName wheel) {
     if (Files.isDirectory(root.resolve(wheelDirectory(wheel)))) {
       delete(
@@ -102,16 +105,16 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     }
   }
 
-  /// Adds a file as it is, such as what another builder signed.
+  /// Copies a file, such as another builder's attestation, to `path` inside this directory.
   public void copyFile(String path, Path file) {
     write(path, out -> Files.copy(file, out));
   }
 
-  /// Adds a summary on a published wheel that matches its source, unless its repository was asked
-  /// for and is not verified.
+  /// Stores a summary attesting that a published wheel matches its source. If the repository was
+  /// checked and not verified, deletes any earlier summary instead.
   ///
-  /// @param rebuildResult of the rebuild here, if there was one
-  /// @param localProvenance what was said of that rebuild
+  /// @param rebuildResult the result of the local rebuild, if there was one
+  /// @param localProvenance the provenance file of that rebuild
   public void addVerificationSummary(
       WheelName wheel,
       String sha256,
@@ -135,7 +138,7 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     writeIndexPages(wheel);
   }
 
-  /// Writes the statement on a wheel beside it.
+  /// Writes a wheel's SLSA provenance into the directory that contains the wheel.
   public static void writeProvenanceNextToWheel(
       Path wheel, BuildRecord record, AttestationAuthor author) {
     String name = wheel.getFileName() + author.fileSuffix();
@@ -143,8 +146,8 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
         .write(name, author.serialize(SlsaProvenance.createBuildStatement(record, author)));
   }
 
-  /// Writes the pages that lead to a wheel's statements, and the public key that they are checked
-  /// with.
+  /// Writes the author's public key, and an `index.html` in each directory from the root down to
+  /// the wheel's attestations.
   private void writeIndexPages(WheelName wheel) {
     author
         .signingKey()
@@ -191,7 +194,8 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     }
   }
 
-  /// A folder that came with a project may hold links to anywhere.
+  /// Throws if a directory between the root and `target` is a symlink. An untrusted checkout could
+  /// use symlinks to redirect writes anywhere.
   private void rejectSymlinkedParents(Path target) {
     Path directory = root;
     for (Path segment : root.relativize(target)) {

@@ -12,19 +12,20 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.JsonNode;
 
-/// The page of a folder of evidence: what is there, how to use it with asaman, and the commands
-/// that check it without.
+/// Renders the `index.html` of an attestation directory: a file list, plus instructions for using
+/// the attestations with asaman or cosign.
 ///
-/// @param directory with the files
-/// @param pathSegments of its path below the top
-/// @param authorKey of who makes the page
+/// @param pathSegments the path of `directory` relative to the attestation root
+/// @param authorKey the public key of the builder that publishes the page
 record AttestationHtmlPageFormatter(
     Path directory, List<String> pathSegments, Optional<VerifyingKey> authorKey) {
   static final String INDEX_FILE_NAME = "index.html";
   private static final String SUMMARY_PREFIX = SlsaVerificationSummary.FILE_NAME_LABEL + "-";
   private static final String BUILD_PREFIX = SlsaProvenance.BuildType.BUILD.label + "-";
 
-  /// @param fileNames of what is in the folder; folders end in a slash
+  /// Returns the HTML of the index page.
+  ///
+  /// @param fileNames the entries to list; directory names end with a slash
   String formatPage(List<String> fileNames) {
     String title =
         pathSegments.isEmpty() ? "Rebuilt Python wheels" : String.join(" / ", pathSegments);
@@ -58,7 +59,8 @@ record AttestationHtmlPageFormatter(
             instructionsHtml);
   }
 
-  /// What a statement says, in a few words.
+  /// Returns a short HTML description of an attestation file, or an empty string for any other
+  /// file.
   private String describeAttestation(String fileName) {
     if (!fileName.endsWith(InTotoStatement.SUFFIX)) {
       return "";
@@ -108,11 +110,12 @@ record AttestationHtmlPageFormatter(
         .formatted(authorKey);
   }
 
-  /// How to check one statement, called `KIND-KEY.sigstore.json`, with cosign.
+  /// Returns HTML instructions for verifying an attestation with cosign. `fileName` has the form
+  /// `KIND-KEYID.sigstore.json`.
   private String formatCosignInstructions(String fileName) {
     String kindPrefix = fileName.replaceFirst("-.*", "-");
     if (!hasAuthorKeyId(fileName)) {
-      return ""; // others publish their keys themselves
+      return ""; // Other builders publish their own public keys.
     }
     String keyFileName =
         fileName.substring(kindPrefix.length()).replace(InTotoStatement.SUFFIX, ".pem");
@@ -121,7 +124,8 @@ record AttestationHtmlPageFormatter(
             ? pathSegments.getLast()
             : kindPrefix.equals(BUILD_PREFIX)
                 ? fileName.replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL_SUFFIX)
-                : "--check-claims=false"; // nobody else has the rebuilt wheel
+                // The rebuilt wheel is not published, so cosign cannot check its hash.
+                : "--check-claims=false";
     return """
     <h3>Check %1$s</h3>
     <p>Save these files in a new folder and run the command there: <a href="%1$s" download>statement</a>, <a href="../../../%2$s/%3$s" download>key</a>%4$s.</p>

@@ -23,8 +23,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// One file with all that somebody else needs to check the wheels of an application: a bill of
-/// materials, statements on each wheel, and the source distributions.
+/// Writes a zip archive from which an auditor can verify an application's wheels. The archive
+/// contains the wheels, their sdists and attestations, and an SBOM.
 public final class AuditEvidenceArchiveWriter {
   private static final String SIGNATURE_INSTRUCTIONS =
       """
@@ -44,9 +44,9 @@ public final class AuditEvidenceArchiveWriter {
   private final Path attestationDirectory;
   private final AttestationAuthor author;
 
-  /// Where files come from that are named by their hashes.
+  /// Fetches an sdist that is identified by its SHA-256 hash.
   public interface SdistFetcher {
-    /// Empty if the file cannot be downloaded.
+    /// Returns the local path of the sdist, or empty if the sdist cannot be downloaded.
     Optional<Path> fetch(String project, String name, String sha256, Optional<URI> url);
   }
 
@@ -58,7 +58,7 @@ public final class AuditEvidenceArchiveWriter {
     this.attestationDirectory = store.createTempFolder("evidence");
   }
 
-  /// Where the statements on the wheels are put.
+  /// Returns the staging directory for the attestations to include in the archive.
   public AttestationFolder attestations() {
     return new AttestationFolder(attestationDirectory, author);
   }
@@ -67,7 +67,7 @@ public final class AuditEvidenceArchiveWriter {
     members.put(name, CanonicalZipWriter.Content.of(text.getBytes(UTF_8)));
   }
 
-  /// Adds a wheel, with its source distribution if that is known.
+  /// Adds a wheel to the archive, along with its sdist if available.
   public void addWheel(SbomWheelWithBuildInputs wheelWithInputs, String filename) {
     wheels.add(wheelWithInputs);
     wheelWithInputs
@@ -84,9 +84,9 @@ public final class AuditEvidenceArchiveWriter {
                     members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
   }
 
-  /// Writes the archive; the same content gives the same bytes.
+  /// Writes the archive reproducibly: the same content always produces the same bytes.
   ///
-  /// @param resultLines a line for each wheel
+  /// @param resultLines one verification result per wheel, for `README.txt`
   public void write(Path target, List<String> resultLines, long epochSecond)
       throws InterruptedException {
     try (Stream<Path> attestationFiles = Files.walk(attestationDirectory)) {

@@ -37,11 +37,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The CycloneDX 1.6 bill of materials (SBOM) of an application, for `asaman sbom` and `asaman
-/// evidence`.
+/// Generates the CycloneDX 1.6 SBOM of an application, for `asaman sbom` and `asaman evidence`.
 ///
-/// Its components are flat, as scanners skip nested ones. Build tools are only in its
-/// `formulation`, so that no scanner reports them.
+/// The component list is flat, because vulnerability scanners skip nested components. Build tools
+/// appear only under `formulation`, so that scanners do not report them.
 public final class CycloneDxSbomGenerator {
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -50,7 +49,8 @@ public final class CycloneDxSbomGenerator {
           .build();
   private static final String APPLICATION = "application";
 
-  /// Longer ones are texts, not names.
+  /// The maximum length of a license name. A longer `License` field is assumed to hold the full
+  /// license text.
   private static final int MAX_LICENSE_NAME_CHARS = 100;
 
   private final Application application;
@@ -59,15 +59,16 @@ public final class CycloneDxSbomGenerator {
   private final Map<SbomWheelWithBuildInputs, EmbeddedLibraryAndCrateFinder> contentsByWheel =
       new LinkedHashMap<>();
 
-  /// The libraries and crates of all wheels, by their references in the document.
+  /// The native libraries and Rust crates inside all wheels, keyed by CycloneDX `bom-ref`.
   private final SortedMap<String, SbomComponent> embeddedComponents = new TreeMap<>();
 
-  /// The application that the wheels belong to. Its version is empty if it states none.
+  /// The application that the SBOM describes.
   ///
-  /// @param requirements the dependencies that it declares, with their extras
+  /// @param version the declared version, or an empty string
+  /// @param requirements the declared dependencies, with their extras
   public record Application(String name, String version, List<Requirement> requirements) {
-    /// Reads the `pyproject.toml` of a folder. Without a name there, the application is called
-    /// `fallbackName`.
+    /// Reads the application from the `pyproject.toml` in `directory`. Uses `fallbackName` if no
+    /// project name is declared.
     public static Application fromPyproject(Path directory, String fallbackName) {
       return new Application(
           FirstPartyProjectDetector.readName(directory)
@@ -78,7 +79,7 @@ public final class CycloneDxSbomGenerator {
     }
   }
 
-  /// Reads the wheels. Their files are not needed afterwards.
+  /// Reads all wheels immediately, so the caller may delete the wheel files afterwards.
   public CycloneDxSbomGenerator(
       Application application, List<SbomWheelWithBuildInputs> shippedWheels)
       throws InterruptedException {
@@ -102,7 +103,8 @@ public final class CycloneDxSbomGenerator {
               componentByPackage.computeIfAbsent(
                   pythonPackage, CycloneDxSbomGenerator::toComponent));
     }
-    // Only some wheels say the licence of a crate, or that they do not ship it.
+    // Merge components that occur in several wheels, because only some wheels state a crate's
+    // license or mark the crate as not shipped.
     contentsByWheel.values().stream()
         .flatMap(content -> content.components().stream())
         .forEach(component ->
@@ -115,8 +117,8 @@ public final class CycloneDxSbomGenerator {
                             first.licenses().isEmpty() ? second.licenses() : first.licenses())));
   }
 
-  /// The libraries that no scanner can match, as they have no CPE and no package of a Linux
-  /// distribution.
+  /// Returns the libraries that vulnerability scanners cannot identify, because they have neither a
+  /// CPE identifier nor a Linux distribution package.
   public List<String> librariesWithoutCpe() {
     return embeddedComponents.values().stream()
         .filter(SbomComponent::lacksCpe)
@@ -127,8 +129,8 @@ public final class CycloneDxSbomGenerator {
         .toList();
   }
 
-  /// The wheels with machine code. Their builds may have linked code statically that no component
-  /// names.
+  /// Returns the wheels that contain machine code. Such wheels may include statically linked
+  /// libraries that the SBOM does not list.
   public List<SbomPythonPackage> wheelsWithMachineCode() {
     return contentsByWheel.entrySet().stream()
         .filter(entry -> entry.getValue().hasMachineCode())
@@ -136,7 +138,7 @@ public final class CycloneDxSbomGenerator {
         .toList();
   }
 
-  /// Renders the document. It depends only on the wheels and on these arguments.
+  /// Renders the SBOM as JSON. The same wheels and arguments always produce the same output.
   public String toJson(String asamanVersion, Optional<Instant> time) {
     ObjectNode document =
         JSON.createObjectNode()
@@ -180,7 +182,8 @@ public final class CycloneDxSbomGenerator {
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
   }
 
-  /// Two builds of one library differ in their hashes. A crate has only one content.
+  /// Returns the component's unique ID in the SBOM. A library's ID includes its hash to distinguish
+  /// builds; a crate is identified by name and version alone.
   private static String toBomRef(SbomComponent component) {
     return component.hasPurlType("cargo")
         ? SbomComponent.purl("cargo", component.name(), component.version())
@@ -210,7 +213,7 @@ public final class CycloneDxSbomGenerator {
               usedComponents.forEach(
                   component -> dependenciesOf.apply(toBomRef(dependent)).add(toBomRef(component))));
     });
-    // A package that no other one requires is there because the application asks for it.
+    // Treat a package that no other package requires as a direct dependency of the application.
     dependenciesOf
         .apply(APPLICATION)
         .addAll(
@@ -231,7 +234,8 @@ public final class CycloneDxSbomGenerator {
         .toList();
   }
 
-  /// Returns the packages that each wheel requires, with the extras that others ask of it.
+  /// Maps each wheel's ID to the packages that the wheel requires, including the requirements of
+  /// its requested extras.
   private Map<String, Set<ProjectName>> resolveRequiredPackages() {
     Map<ProjectName, Set<String>> extras = new HashMap<>();
     Function<ProjectName, Set<String>> extrasOf =
@@ -259,7 +263,8 @@ public final class CycloneDxSbomGenerator {
     return requiredNamesByWheel;
   }
 
-  /// A marker that cannot be evaluated may hold.
+  /// Returns true if the requirement's environment marker can be true on some platform, or cannot
+  /// be evaluated.
   private static boolean mayApply(Requirement requirement, Set<String> extras) {
     return ExceptionTranslator.tryParse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras))
         .orElse(true);
@@ -322,7 +327,8 @@ public final class CycloneDxSbomGenerator {
     }
   }
 
-  /// Only a verified repository becomes a reference: other tools take those as facts.
+  /// Adds the result of the Git repository check to a component. The `vcs` reference and the commit
+  /// are added only if verified, because other tools treat them as facts.
   private static void writeRepositoryCheck(
       ObjectNode component, GitRepositoryCheckResult checkResult) {
     GitRepositoryCheckSbomProperties.toProperties(checkResult)
@@ -354,7 +360,8 @@ public final class CycloneDxSbomGenerator {
     if (!component.purl().isEmpty()) {
       node.put("purl", component.purl());
     }
-    // CycloneDX has room for one CPE. Syft and Grype read further ones from this property.
+    // CycloneDX allows one CPE identifier per component. The scanners Syft and Grype read
+    // additional CPEs from the `syft:cpe23` property.
     component.cpes().stream().limit(1).forEach(cpe -> node.put("cpe", cpe));
     component.cpes().stream().skip(1).forEach(cpe -> addProperty(node, "syft:cpe23", cpe));
     if (!component.shipped()) {
@@ -365,7 +372,7 @@ public final class CycloneDxSbomGenerator {
         .forEach((algorithm, hex) ->
             node.withArray("hashes").addObject().put("alg", algorithm).put("content", hex));
     for (SbomComponent.License license : component.licenses()) {
-      // The schema allows an expression only if it stands alone.
+      // The CycloneDX schema allows an SPDX expression only as a component's sole license entry.
       ObjectNode entry = node.withArray("licenses").addObject();
       if (license.isExpression() && component.licenses().size() == 1) {
         entry.put("expression", license.text());
@@ -406,7 +413,8 @@ public final class CycloneDxSbomGenerator {
         .orElse(component);
   }
 
-  /// What the package says of its licence: the SPDX expression, else names in words.
+  /// Returns the package's SPDX `License-Expression`, or else the license names from its
+  /// classifiers and `License` field.
   private static List<SbomComponent.License> readLicenses(PackageMetadataHeaders metadata) {
     List<String> expression = metadata.values("License-Expression");
     if (!expression.isEmpty()) {

@@ -34,10 +34,10 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.ElfSymbolAndStringComparer;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// Finds the libraries and crates inside a wheel: in its own SBOM, in the pins of its build, and in
-/// its files.
+/// Finds the native libraries and Rust crates inside a wheel, using the wheel's embedded SBOM, its
+/// locked build inputs and its files.
 final class EmbeddedLibraryAndCrateFinder {
-  /// Larger files are not searched for the strings of known libraries.
+  /// The size limit for files that are scanned for the identifying strings of known libraries.
   private static final long MAX_SCANNED_FILE_BYTES = 64L << 20;
 
   private static final Pattern NAME_AND_VERSION = Pattern.compile("(.+) (\\d\\S*)");
@@ -49,14 +49,15 @@ final class EmbeddedLibraryAndCrateFinder {
   private final List<SbomComponent> components = new ArrayList<>();
   private final List<LibraryOccurrence> occurrences = new ArrayList<>();
 
-  /// For each bundled file, the stems of the libraries that it loads.
+  /// Maps the path of each bundled library to the base names of the libraries that it loads, such
+  /// as `libssl`.
   private final Map<String, List<String>> neededLibrariesByPath = new HashMap<>();
 
   private boolean hasMachineCode;
 
-  /// A file of the wheel that holds a library.
+  /// A file in the wheel that contains a library.
   ///
-  /// @param sha256 of that file, if it is the library alone
+  /// @param sha256 the file's hash; empty if the library is statically linked into a larger file
   record LibraryOccurrence(SbomComponent library, String path, Optional<String> sha256) {}
 
   EmbeddedLibraryAndCrateFinder(SbomWheelWithBuildInputs wheel) {
@@ -83,7 +84,8 @@ final class EmbeddedLibraryAndCrateFinder {
                         crate.version(),
                         SbomComponent.purl("cargo", crate.name(), crate.version())))));
     for (MesonWrapArchive wrap : wheel.mesonWraps()) {
-      // An archive without a version holds only Meson's build files for another archive.
+      // Skip archives without a version in their name. They contain only Meson build files for
+      // another archive.
       Matcher nameMatcher = VERSIONED_ARCHIVE_NAME.matcher(wrap.name());
       if (nameMatcher.matches()) {
         components.add(
@@ -102,8 +104,8 @@ final class EmbeddedLibraryAndCrateFinder {
     return occurrences;
   }
 
-  /// The crates and libraries that each one uses, by the wheel's own SBOM and by what its bundled
-  /// files load.
+  /// Maps each embedded crate or library to its dependencies, based on the wheel's SBOM and on the
+  /// shared libraries that bundled files load.
   Map<SbomComponent, List<SbomComponent>> dependencies() {
     Map<SbomComponent, List<SbomComponent>> edges = new LinkedHashMap<>();
     sbom.dependencies()
@@ -136,7 +138,8 @@ final class EmbeddedLibraryAndCrateFinder {
     return edges;
   }
 
-  /// Whether a build may have linked code into it that nothing names.
+  /// Returns true if the wheel contains machine code or is corrupt. Such a wheel may include
+  /// libraries that were not detected.
   boolean hasMachineCode() {
     return hasMachineCode;
   }
@@ -147,7 +150,8 @@ final class EmbeddedLibraryAndCrateFinder {
             .equals(ProjectName.normalize(wheel.wheel().name()));
   }
 
-  /// Readers of evidence find the licence of a build record under `license.name`.
+  /// Returns a system package's license as a name rather than an SPDX expression, because consumers
+  /// of the SBOM read it from `license.name`.
   private static List<SbomComponent.License> toNamedLicenses(BuildRecord.Owner owner) {
     return owner.license().map(SbomComponent.License::named).stream().toList();
   }
@@ -163,7 +167,8 @@ final class EmbeddedLibraryAndCrateFinder {
         .orElse(library);
   }
 
-  /// Adds the hash from the lock, and a library's upstream name and CPE.
+  /// Returns the component with its hash from the lock file added. A well-known library also gets
+  /// its upstream name and CPE identifier.
   private SbomComponent enrichComponent(SbomComponent component) {
     if (component.hasPurlType("cargo")) {
       return wheel.crates().stream()
@@ -179,7 +184,8 @@ final class EmbeddedLibraryAndCrateFinder {
                 component.hasPurlType("conda")
                     && condaPackage.name().equals(component.name())
                     && condaPackage.version().equals(Optional.of(component.version())))
-            // A cross-build may have the package for the builder too.
+            // A cross-build may lock this package for both the build machine and the target
+            // platform. Prefer the target's package.
             .max(
                 Comparator.comparing(
                     condaPackage -> !condaPackage.qualifiedName().equals(condaPackage.name())))
@@ -202,8 +208,8 @@ final class EmbeddedLibraryAndCrateFinder {
                 : SbomComponent.purl("generic", name.toLowerCase(Locale.ROOT), version)));
   }
 
-  /// Adds the libraries that the wheel's SBOM does not name: bundled files, and known libraries
-  /// that are linked into a module.
+  /// Scans the wheel for bundled and statically linked libraries, and adds any that the wheel's
+  /// SBOM does not list.
   private void scanWheelFiles(Path file) {
     List<SbomComponent> declaredLibraries =
         components.stream().filter(component -> !component.hasPurlType("cargo")).toList();
@@ -233,7 +239,7 @@ final class EmbeddedLibraryAndCrateFinder {
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (AsamanException _) {
-      // Nothing is known of the content of a damaged wheel, so it may hide anything.
+      // A corrupt wheel cannot be scanned, so assume that it contains machine code.
       hasMachineCode = true;
     }
   }
@@ -244,7 +250,8 @@ final class EmbeddedLibraryAndCrateFinder {
     }
   }
 
-  /// Counts a file for the declared library of the same project, or else for a new component.
+  /// Records the occurrence under the matching declared library. If none matches and
+  /// `mayAddComponent` is true, adds the library as a new component.
   private void addOccurrence(
       LibraryOccurrence occurrence,
       List<SbomComponent> declaredLibraries,
@@ -264,7 +271,8 @@ final class EmbeddedLibraryAndCrateFinder {
     }
   }
 
-  /// Returns no bytes for a file that is too large to search.
+  /// Returns the member's content, or an empty array if the member exceeds
+  /// [#MAX_SCANNED_FILE_BYTES].
   private static byte[] readForScanning(ZipArchive archive, ZipMember member) throws IOException {
     try (InputStream in = archive.read(member)) {
       return member.size() > MAX_SCANNED_FILE_BYTES ? new byte[0] : in.readAllBytes();
@@ -282,8 +290,8 @@ final class EmbeddedLibraryAndCrateFinder {
         .toList();
   }
 
-  /// Adds a bundled file. Its version comes from the package that supplied it, or else from its own
-  /// strings.
+  /// Adds a shared library that is bundled in the wheel. The version comes from the system package
+  /// that supplied the library, or else from strings in the file.
   private void addBundledLibrary(
       ZipArchive archive,
       ZipMember member,
@@ -296,7 +304,7 @@ final class EmbeddedLibraryAndCrateFinder {
         ElfSymbolAndStringComparer.findNeededLibraries(content).stream()
             .map(BundledLibrary::stemOf)
             .toList());
-    // The SBOM of a hermetic build names all bundled libraries.
+    // Conda components indicate a hermetic build, whose SBOM already lists all bundled libraries.
     boolean mayAddComponent =
         declaredLibraries.stream().noneMatch(component -> component.hasPurlType("conda"));
     List<SbomComponent> detectedLibraries =

@@ -4,7 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.asaman.proof.model.GitRepositoryCheckResult;
 
-/// What statements and bills of materials say of a comparison with the repository.
+/// Converts the result of comparing a release with its git repository into key-value properties for
+/// attestations and SBOMs.
 final class GitRepositoryCheckSbomProperties {
   private GitRepositoryCheckSbomProperties() {}
 

@@ -5,10 +5,11 @@ import java.util.Optional;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.GitRepositoryCheckResult;
 
-/// A wheel, or a build tool.
+/// A Python package that an SBOM lists: a wheel of the application, or a build tool.
 ///
-/// @param sha256 empty for what comes from no index
-/// @param file its content, if it could be downloaded
+/// @param sha256 the hash of the package's file; empty if unknown, as for a package that is not
+///   from an index
+/// @param file the local copy of the package's file, if it could be downloaded
 public record SbomPythonPackage(
     String name,
     String version,
@@ -19,7 +20,8 @@ public record SbomPythonPackage(
     return SbomComponent.purl("pypi", name, version);
   }
 
-  /// As another part of the same document names it: a release may have several wheels.
+  /// Returns the unique ID of this package within the SBOM. The ID includes the hash, because a
+  /// release may have several wheels.
   String bomRef() {
     return packageUrl() + "#" + sha256;
   }

@@ -11,12 +11,12 @@ import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// A wheel of an application, with what its lock or its record says about its build.
+/// A wheel that an SBOM lists, with the build inputs named in its lock file or build record.
 ///
-/// @param toolchain the packages of conda-forge in its build environment
-/// @param mesonWraps the archives that Meson got for it
-/// @param bundledLibraries the bundled files whose package is known
-/// @param isPublished whether it is the published wheel, which the user did not build
+/// @param toolchain the conda-forge packages in the build environment
+/// @param mesonWraps the subproject archives that were downloaded for Meson
+/// @param bundledLibraries the libraries copied into the wheel from a known package
+/// @param isPublished true for a published wheel, false for a locally built one
 public record SbomWheelWithBuildInputs(
     SbomPythonPackage wheel,
     Optional<RebuildRecipe.PublishedFile> sdist,
@@ -26,20 +26,22 @@ public record SbomWheelWithBuildInputs(
     List<MesonWrapArchive> mesonWraps,
     List<BuildRecord.Graft> bundledLibraries,
     boolean isPublished) {
-  /// A wheel of which nobody knows how it was built.
+  /// Creates an SBOM entry for a wheel whose sdist and build inputs are unknown.
   public static SbomWheelWithBuildInputs withoutBuildInputs(
       SbomPythonPackage wheel, boolean isPublished) {
     return withoutBuildInputs(wheel, Optional.empty(), isPublished);
   }
 
-  /// A wheel that was at most compared with its sdist.
+  /// Creates an SBOM entry for a wheel that was not rebuilt. The entry can name the sdist, but
+  /// lists no build tools or libraries.
   public static SbomWheelWithBuildInputs withoutBuildInputs(
       SbomPythonPackage wheel, Optional<RebuildRecipe.PublishedFile> sdist, boolean isPublished) {
     return new SbomWheelWithBuildInputs(
         wheel, sdist, List.of(), List.of(), List.of(), List.of(), List.of(), isPublished);
   }
 
-  /// Describes an sdist without a login or a local path. Returns empty if its SHA-256 is unknown.
+  /// Returns the name, hash and URL of an sdist, leaving out credentials and local paths. Returns
+  /// empty if the SHA-256 is unknown.
   public static Optional<RebuildRecipe.PublishedFile> describeSdist(DistributionFile sdist) {
     return sdist
         .sha256()

@@ -2,7 +2,8 @@ package org.asaman.proof.evidence;
 
 import org.asaman.formats.resource.ClasspathResources;
 
-/// The colours, type and header that reports, the server and evidence pages share.
+/// Provides the CSS for colours, fonts and the page header that HTML reports, server pages and
+/// attestation pages share.
 public final class SharedHtmlStylesheet {
   private SharedHtmlStylesheet() {}
 

@@ -29,14 +29,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a builder says of a wheel that it built, as SLSA Provenance v1.
+/// Creates and parses SLSA Provenance v1 attestations, in which a builder states how it built a
+/// wheel.
 ///
-/// The subject is always the wheel that was built. A published wheel that it was compared with
-/// stands inside: whoever looks at subject and signature alone never takes a failure for approval.
+/// The attestation's subject is always the wheel that the builder produced, never the published
+/// wheel. So a tool that checks only the subject and the signature cannot mistake a failed
+/// comparison for approval.
 ///
-/// @param sdistSha256 the SHA-256 of the source distribution; empty for a build from the repository
-/// @param buildParameters how it was built
-/// @param comparison the wheel that this one was compared with, and what came of it
+/// @param sdistSha256 empty if the wheel was built from the git repository
+/// @param rulesVersion the version of asaman's verification rules that the builder used
+/// @param comparison the result of comparing the built wheel with the published wheel; present only
+///   for a rebuild
 public record SlsaProvenance(
     String fileName,
     String sha256,
@@ -48,11 +51,11 @@ public record SlsaProvenance(
   private static final String RESULT_IGNORING_NOTES_KEY = "without-inert-files";
   static final String PREDICATE_TYPE = "https://slsa.dev/provenance/v1";
 
-  /// What was built.
+  /// The SLSA build type, which tells an ordinary build from the rebuild of a published wheel.
   public enum BuildType {
-    /// A wheel of `asaman build`.
+    /// A build that `asaman build` ran.
     BUILD("build"),
-    /// A published wheel, again.
+    /// A rebuild that was run to verify a published wheel.
     REBUILD("rebuild");
 
     final String label;
@@ -66,15 +69,21 @@ public record SlsaProvenance(
     }
   }
 
-  /// A published wheel.
+  /// A published wheel and the result of comparing it with a rebuilt wheel.
   ///
-  /// @param result with notes counted, so that no reader takes it for more than it is
-  /// @param summary differs, in one line
-  /// @param resultIgnoringNotes the result without them, if that is better
-  /// @param notes one line for each; they are signed, but never read
-  /// @param hasDifferentInstructions whether the proof of its machine code is the weaker one
-  /// @param rulesVersion the version of the rules, or 0 where a statement names none
-  /// @param repositoryCheck is signed, but never read: each user compares with the repository
+  /// @param result the strict result, which counts `notes` as differences so that it never
+  ///   overstates the match
+  /// @param summary the differences in one line
+  /// @param resultIgnoringNotes the result without `notes`; present only if it is better than
+  ///   `result`
+  /// @param notes minor differences that are tolerated by default, one line each; written to the
+  ///   attestation but never parsed
+  /// @param hasDifferentInstructions true if the machine code was proved equivalent although its
+  ///   instructions differ, which is a weaker proof
+  /// @param rulesVersion the version of asaman's verification rules, or 0 if the attestation names
+  ///   none
+  /// @param repositoryCheck written to the attestation but never parsed, because users check the
+  ///   git repository themselves
   public record PublishedWheelComparison(
       String fileName,
       String sha256,
@@ -86,7 +95,7 @@ public record SlsaProvenance(
       int rulesVersion,
       Optional<GitRepositoryCheckResult> repositoryCheck) {}
 
-  /// Whether a rebuild called the declared backend, and asked it for nothing special.
+  /// Returns true if the rebuild called the project's declared build backend with no extra options.
   boolean isPlainRebuild() {
     return !buildParameters
             .path("front-end")
@@ -97,7 +106,7 @@ public record SlsaProvenance(
             .allMatch(key -> buildParameters.path(key).isEmpty());
   }
 
-  /// The statement on a wheel of `asaman build`.
+  /// Creates the unsigned provenance statement for a wheel that `asaman build` produced.
   static InTotoStatement createBuildStatement(BuildRecord record, AttestationAuthor author) {
     BuildRecord.Inputs inputs = record.inputs();
     ArrayNode dependencies = JsonMapper.shared().createArrayNode();
@@ -143,7 +152,8 @@ public record SlsaProvenance(
         record.wheel().filename(), record.wheel().sha256(), PREDICATE_TYPE, predicate);
   }
 
-  /// The statement on a published wheel that was built again.
+  /// Creates the unsigned provenance statement for a rebuilt wheel, including its comparison with
+  /// the published wheel.
   static InTotoStatement createRebuildStatement(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
@@ -257,7 +267,8 @@ public record SlsaProvenance(
             owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
-  /// @param crate as records name it: `NAME VERSION sha256:HASH`
+  /// Appends a Rust crate to the JSON array of dependencies. The crate is given in the form `NAME
+  /// VERSION sha256:HASH`.
   private static void crate(ArrayNode dependencies, String crate) {
     String[] fields = crate.split(" ");
     addDependency(
@@ -284,7 +295,10 @@ public record SlsaProvenance(
     dependency.putObject("digest").put("sha256", sha256);
   }
 
-  /// Reads what a builder signed.
+  /// Verifies the signature of an attestation and parses its provenance.
+  ///
+  /// @throws AttestationRejectedException if the signature, the build type or a required field is
+  ///   invalid
   static SlsaProvenance readVerified(byte[] content, VerifyingKey key, BuildType buildType)
       throws AttestationRejectedException {
     InTotoStatement statement = InTotoStatement.readVerified(content, key);
@@ -319,7 +333,8 @@ public record SlsaProvenance(
             : Optional.of(parseComparison(predicate.at("/runDetails/byproducts"))));
   }
 
-  /// Reads what OSS Rebuild signed.
+  /// Verifies the signature of an attestation from Google's OSS Rebuild service, and converts the
+  /// attestation to a provenance record.
   static SlsaProvenance readVerifiedOssRebuild(byte[] content, VerifyingKey key)
       throws AttestationRejectedException {
     OssRebuildAttestation attestation = OssRebuildAttestation.readVerified(content, key);

@@ -14,13 +14,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Says that a published wheel matches its source distribution, as a SLSA Verification Summary:
-/// only such a wheel is ever the subject of one.
+/// Creates a SLSA Verification Summary Attestation (VSA), which states that a published wheel
+/// matches its sdist. A wheel that fails verification never gets one.
 final class SlsaVerificationSummary {
   static final String FILE_NAME_LABEL = "summary";
   static final String PREDICATE_TYPE = "https://slsa.dev/verification_summary/v1";
 
-  /// SLSA's word for what independent builders got alike.
+  /// The SLSA `verifiedLevels` value for an artifact that at least two independent builders
+  /// reproduced.
   private static final String REPRODUCED_LEVEL = "SLSA_BUILD_REPRODUCED";
 
   private SlsaVerificationSummary() {}

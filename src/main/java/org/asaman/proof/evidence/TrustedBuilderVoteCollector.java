@@ -38,14 +38,17 @@ import org.asaman.proof.model.TrustedBuilderVotes.Vote;
 import org.asaman.proof.model.VerificationStrictness;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// Asks the builders that a project trusts what they say of a wheel.
+/// Downloads the attestations that a project's trusted builders have signed for a wheel, and turns
+/// them into one vote per builder.
 ///
-/// @param requiredLevel the worst result with which a builder agrees
-/// @param checksMachineCode whether `equivalent` counts as such, and not as `compiled`
-/// @param index fetches their evidence
-/// @param attestationSink takes the statements that count, for those who pass them on
-/// @param unreachableBuilders builders whose evidence cannot be fetched: they are not asked again
-/// @param buildersWithAttestations builders who had something on a wheel
+/// @param requiredLevel the lowest match level that counts as a vote for the wheel
+/// @param checksMachineCode if false, an attested `equivalent` result is downgraded to `compiled`
+/// @param index the client that downloads the attestations
+/// @param attestationSink receives the bytes of accepted attestations, so that they can be
+///   republished
+/// @param unreachableBuilders the names of builders that are skipped because a download has failed
+/// @param buildersWithAttestations the names of builders that have returned at least one
+///   attestation
 public record TrustedBuilderVoteCollector(
     TrustedBuildersConfig trustConfig,
     WheelMatchLevel requiredLevel,
@@ -88,7 +91,8 @@ public record TrustedBuilderVoteCollector(
         listener);
   }
 
-  /// Names the builders who had nothing on any wheel: their address or key may be wrong.
+  /// Warns about each reachable builder that had no attestation for any wheel, because its
+  /// configured URL or key may be wrong.
   public void warnOfBuildersWithoutAttestations() {
     trustConfig.builders().stream()
         .filter(builder ->
@@ -99,23 +103,27 @@ public record TrustedBuilderVoteCollector(
             messagePrefix -> listener.warn(messagePrefix + "the place that your settings name"));
   }
 
-  /// Earlier rules called some machine code `equivalent` that is not.
+  /// The oldest version of asaman's verification rules whose machine code proofs are trusted. Older
+  /// versions wrongly reported some machine code as `equivalent`.
   private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
 
-  /// Before this version, a builder could sign a rebuild with any tools that a record named.
+  /// The oldest version of asaman's verification rules whose attestations are trusted when no lock
+  /// file pins the build tools. Older versions let a builder sign a rebuild with any tools that the
+  /// wheel's build record named.
   private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
 
-  /// A wheel, and what it must have been built from.
+  /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
+  /// built from.
   ///
-  /// @param sdistSha256 the SHA-256 of its source distribution
-  /// @param expectedInputs what the user's files say of its build; a published wheel has none
+  /// @param expectedInputs the build inputs that the user's lock file and settings require; empty
+  ///   for a published wheel
   public record WheelQuery(
       SlsaProvenance.BuildType buildType,
       WheelName wheel,
       String sha256,
       String sdistSha256,
       Optional<ExpectedBuildInputs> expectedInputs) {
-    /// A wheel that asaman built.
+    /// Creates the query for a locally built wheel from its build record.
     public static WheelQuery of(BuildRecord record, ExpectedBuildInputs expectedInputs) {
       return new WheelQuery(
           SlsaProvenance.BuildType.BUILD,
@@ -126,7 +134,8 @@ public record TrustedBuilderVoteCollector(
     }
   }
 
-  /// What they say of a published wheel; nothing of one that the index does not fully list.
+  /// Collects the trusted builders' votes on a published wheel. Returns no votes if the wheel is
+  /// absent or the hash of its sdist is unknown.
   public TrustedBuilderVotes collectForPublishedWheel(
       Optional<WheelToVerify.Published> publishedWheel) {
     return publishedWheel
@@ -154,7 +163,9 @@ public record TrustedBuilderVoteCollector(
             .toList());
   }
 
-  /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
+  /// Returns a builder's vote, taken from the newest valid attestation signed with any of its keys.
+  /// Without a valid attestation, the vote has no result and carries the last rejection reason, if
+  /// any.
   private Vote fetchVote(TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
     String builderName = builder.name();
     Optional<AttestationRejectedException> lastRejection = Optional.empty();
@@ -212,14 +223,16 @@ public record TrustedBuilderVoteCollector(
             lastRejection.isPresent()));
   }
 
-  /// Without the hint, which is about the package index.
+  /// Formats a failed attestation download as one line. Omits the error's hint, which applies only
+  /// to package indexes.
   private static String describeFetchError(Problem problem) {
     return problem instanceof Problem.IndexFailed(String url, Message message)
         ? url + " " + message.withoutHints().oneLine()
         : ProblemFormatter.oneLine(problem);
   }
 
-  /// Downloads the different wheel that a builder made; empty if that fails.
+  /// Downloads the wheel that a trusted builder produced when its bytes differ from the local
+  /// build. Returns empty if the vote names no such wheel or the download fails.
   public Optional<Digest> downloadDifferingWheel(Vote vote, DiskCacheStore store) {
     return vote.other()
         .flatMap(wheel ->
@@ -242,7 +255,10 @@ public record TrustedBuilderVoteCollector(
     return ExceptionTranslator.tryGet(() -> index.download(file, List.of(hash), store));
   }
 
-  /// What a statement says of the wheel, once every field is found to be about it.
+  /// Converts a builder's attestation into a vote on the queried wheel.
+  ///
+  /// @throws AttestationRejectedException if the attestation is not trusted, or is about another
+  ///   wheel or other build inputs
   private Vote evaluateAttestation(
       TrustedBuildersConfig.TrustedBuilder builder,
       SlsaProvenance provenance,
@@ -263,7 +279,8 @@ public record TrustedBuilderVoteCollector(
           strictness.effectiveMatchLevel(
               comparison.resultIgnoringNotes().orElse(comparison.result()),
               comparison.resultIgnoringNotes().isPresent());
-      // Equal bytes from a plain build depend on no rule.
+      // A byte-for-byte match from a build with default options is valid whichever version of the
+      // verification rules the builder used.
       boolean dependsOnRules =
           attestedLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
               && (attestedLevel != WheelMatchLevel.MATCH
@@ -301,7 +318,8 @@ public record TrustedBuilderVoteCollector(
     } else if (query.expectedInputs().isPresent()) {
       requireExpectedInputs(provenance, query.expectedInputs().get());
     }
-    // A build from the repository, or one with notes, proves too little to be passed on.
+    // Attach the attestation for republishing only if the build used the sdist and no differences
+    // were tolerated. Other attestations prove too little.
     return new Vote(
         builder.name(),
         Optional.of(result),

@@ -26,15 +26,16 @@ import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
-/// What a wheel was built with, as asaman's lock, its build record or a statement on it says.
+/// The build tools, crates and libraries that went into a wheel, according to asaman's lock file, a
+/// build record or an attestation.
 ///
-/// @param isPublished whether somebody else may have built the wheel, so that `packageUrls` are
-///   those of a rebuild
-/// @param packageUrls as package URLs
-/// @param isComplete whether `packageUrls` names everything that went into the wheel
-/// @param possiblyBundledLibraries the libraries that its build could bundle, if the wheel is not
-///   there to tell
-/// @param declaredComponents what the wheel itself names, which may be incomplete
+/// @param isPublished true if somebody else may have built the wheel; `packageUrls` then describes
+///   only a rebuild
+/// @param isComplete true if `packageUrls` lists everything that went into the wheel
+/// @param possiblyBundledLibraries the libraries in the build environment, listed if the wheel file
+///   is not available for inspection
+/// @param declaredComponents the components that the wheel itself names, such as in its SBOM; may
+///   be incomplete
 public record WheelBuildToolInventory(
     String wheelFileName,
     String sha256,
@@ -46,9 +47,11 @@ public record WheelBuildToolInventory(
   private static final Pattern PURL_PATTERN =
       Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
-  /// Describes a wheel of a synced project by its pins and, if its file is there, by its content.
+  /// Creates the inventory of a wheel from its locked build inputs and, if the wheel file is
+  /// available, from its contents.
   ///
-  /// @param bundlesLibraries whether the project bundles libraries into its wheels
+  /// @param bundlesLibraries true if the project uses auditwheel to bundle libraries into its
+  ///   wheels
   public static WheelBuildToolInventory of(
       String fileName, SbomWheelWithBuildInputs wheelWithInputs, boolean bundlesLibraries) {
     SbomPythonPackage wheel = wheelWithInputs.wheel();
@@ -69,7 +72,8 @@ public record WheelBuildToolInventory(
                 embeddedComponents.stream().map(SbomComponent::purl))
             .flatMap(purls -> purls)
             .toList();
-    // Only the file shows what a build has bundled, or linked statically from its own source.
+    // Without the wheel file, there is no way to tell which libraries a native build bundled or
+    // linked statically.
     boolean mayHaveUnknownLibraries = !isPure && wheel.file().isEmpty();
     List<SbomComponent> possiblyBundledLibraries =
         wheelWithInputs.toolchain().stream()
@@ -102,7 +106,8 @@ public record WheelBuildToolInventory(
         wheel.map(WheelSbom::read).map(WheelSbom::components).orElse(List.of()));
   }
 
-  /// Reads a build record, a signed result or a wheel. Returns empty for any other file.
+  /// Reads the inventory from a build record, an attestation or a wheel file. Returns empty for any
+  /// other file.
   public static Optional<WheelBuildToolInventory> read(Path file) {
     String fileName = String.valueOf(file.getFileName());
     try {
@@ -127,7 +132,7 @@ public record WheelBuildToolInventory(
       List<String> packageUrls =
           dependencies
               .valueStream()
-              .skip(1) // the source distribution
+              .skip(1) // The first entry is the sdist.
               .map(tool -> InTotoStatement.stringAt(tool, "/uri"))
               .filter(uri -> PURL_PATTERN.matcher(uri).matches())
               .toList();
@@ -158,7 +163,8 @@ public record WheelBuildToolInventory(
     }
   }
 
-  /// The packages among them that are meant, such as `setuptools 80.9.0`.
+  /// Returns the build inputs of the wheel that match `requirement`, formatted like `setuptools
+  /// 80.9.0`.
   public List<String> findMatchingPackages(Requirement requirement) {
     return packageUrls.stream()
         .flatMap(purl -> describeIfMatching(purl, requirement).stream())
@@ -184,12 +190,14 @@ public record WheelBuildToolInventory(
         : Optional.empty();
   }
 
-  /// The same for its own bill of materials.
+  /// Returns the name and version of each component that the wheel itself declares and that matches
+  /// `requirement`.
   public List<String> findMatchingDeclaredComponents(Requirement requirement) {
     return describeMatches(declaredComponents, requirement);
   }
 
-  /// Returns the matching libraries among those that the wheel may bundle.
+  /// Returns the name and version of each library that the wheel may bundle and that matches
+  /// `requirement`.
   public List<String> findMatchingPossibleLibraries(Requirement requirement) {
     return describeMatches(possiblyBundledLibraries, requirement);
   }
@@ -208,14 +216,16 @@ public record WheelBuildToolInventory(
         .toList();
   }
 
-  /// A package or a crate has one name. A library has others in each distribution.
+  /// Returns true if `requirement` names the component. Native libraries also match by alias,
+  /// because each Linux distribution names them differently.
   private static boolean matchesName(String purl, String name, Requirement requirement) {
     return purl.matches("pkg:(pypi|cargo)/.*")
         ? ProjectName.normalize(name).equals(requirement.name().value())
         : KnownNativeLibrary.matchesPackage(requirement.name(), name);
   }
 
-  /// A version that cannot be compared may be meant.
+  /// Returns true if `version` satisfies `requirement`, or cannot be parsed and so cannot be ruled
+  /// out.
   private static boolean mayMatchVersion(String version, Requirement requirement) {
     return Version.tryParse(version).map(requirement.specifier()::contains).orElse(true);
   }

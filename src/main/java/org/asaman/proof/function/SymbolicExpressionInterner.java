@@ -6,12 +6,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Gives equal terms the same number. It rewrites a term only by laws that hold for all values.
+/// Assigns an integer ID to each symbolic expression ("term"), so that equal terms get the same ID.
+/// Terms are simplified only by identities that hold for all values.
 ///
-/// No term cancels against another: `x + y - y` is not `x`. So if two values ever got one term by
-/// mistake, a publisher still could not add their difference to anything.
+/// Terms never cancel: `x + y - y` is not simplified to `x`. So even if a bug gave two different
+/// values the same ID, an attacker could not add their difference to a result unnoticed.
 final class SymbolicExpressionInterner {
-  /// A longer sum stays a term of its own, so that the work stays bounded.
+  /// A nested sum with at least this many summands is not flattened into the outer sum, which
+  /// bounds the running time.
   private static final int MAX_SUMMANDS = 8;
 
   private static final int MAX_TERMS = 1_000_000;
@@ -19,29 +21,32 @@ final class SymbolicExpressionInterner {
 
   sealed interface Term {}
 
-  /// @param value without sign; with fewer than 8 bytes also where it stands for a wider number
+  /// An unsigned integer constant. Values narrower than 8 bytes are zero-extended.
   record Constant(long value) implements Term {}
 
-  /// The same value wherever it occurs, such as an address.
+  /// An opaque value that is the same wherever it occurs, such as the address of a global variable.
   record Symbol(Object identity) implements Term {}
 
-  /// The result of some function. Both sides mean the same function by a name.
+  /// The result of applying a named operation to the expressions whose IDs are in `inputs`. Equal
+  /// names mean the same operation in the rebuilt and the published code.
   record Operation(Object name, List<Integer> inputs) implements Term {}
 
-  /// A sum of multiples, in so many bytes.
+  /// An expression of the form `constant + factor1 * term1 + factor2 * term2 + ...`, truncated to
+  /// `widthBytes` bytes.
   record Sum(int widthBytes, List<Summand> summands, long constant) implements Term {}
 
   record Summand(int term, long factor) {}
 
-  /// The lowest bytes of a term.
+  /// The lowest `widthBytes` bytes of the expression whose ID is `operand`.
   record LowBytes(int operand, int widthBytes) implements Term {}
 
-  /// The upper four of eight bytes.
+  /// The upper 32 bits of the 64-bit expression whose ID is `operand`.
   record HighHalf(int operand) implements Term {}
 
   record JoinedHalves(int low, int high) implements Term {}
 
-  /// Four bytes whose lowest ones were replaced.
+  /// The 32-bit expression `oldValue` with its lowest `widthBytes` bytes replaced by `low`, such as
+  /// `eax` after a write to `al`.
   record PartialWrite(int oldValue, int low, int widthBytes) implements Term {}
 
   private final Map<Term, Integer> idsByTerm = new HashMap<>();
@@ -72,7 +77,8 @@ final class SymbolicExpressionInterner {
     return intern(new Operation(name, List.of(inputs)));
   }
 
-  /// Whether it has the same value at every place in the function.
+  /// Returns true if the expression has the same value throughout the analyzed function, as a
+  /// constant or a symbol's address does.
   boolean isInvariant(int term) {
     return switch (getTerm(term)) {
       case Constant _, Symbol _ -> true;
@@ -82,7 +88,8 @@ final class SymbolicExpressionInterner {
     };
   }
 
-  /// A value of fewer than eight bytes is a number without sign, so widening it needs no term.
+  /// Returns the ID of the expression for the lowest `widthBytes` bytes of `term`. The result is
+  /// unsigned, so it also stands for its zero-extension to 64 bits.
   int truncate(int term, int widthBytes) {
     if (widthBytes >= Long.BYTES) {
       return term;
@@ -123,7 +130,8 @@ final class SymbolicExpressionInterner {
     };
   }
 
-  /// Both halves have at most four bytes.
+  /// Returns the ID of the 64-bit expression `high << 32 | low`. Both arguments are IDs of
+  /// expressions that are at most 32 bits wide.
   int joinHalves(int low, int high) {
     if (high == zero) {
       return low;
@@ -137,6 +145,7 @@ final class SymbolicExpressionInterner {
         : intern(new JoinedHalves(low, high));
   }
 
+  /// Returns the ID of the expression `left + factor * right`, truncated to `widthBytes` bytes.
   int addScaled(int widthBytes, int left, int right, long factor) {
     return internSum(widthBytes, List.of(new Summand(left, 1), new Summand(right, factor)), 0);
   }

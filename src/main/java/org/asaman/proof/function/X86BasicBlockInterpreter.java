@@ -12,14 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Runs one side from an address up to its next branch or its end. Calls are events on the way.
+/// Symbolically executes an x86-64 function from a start address up to the next conditional branch,
+/// indirect jump or exit. Calls are recorded as side effects and are not followed.
 final class X86BasicBlockInterpreter {
-  /// Where it goes on, and with which registers.
+  /// An address at which execution can continue after the basic block, with the register state at
+  /// that point.
   record Successor(long address, X86SymbolicRegisterState state) {}
 
   final List<Successor> successors = new ArrayList<>();
 
-  /// The tables whose entries are among those places.
+  /// The addresses of the jump tables whose entries were added to [#successors].
   final List<Long> followedJumpTables = new ArrayList<>();
 
   final X86InstructionInterpreter instructionInterpreter;
@@ -47,7 +49,8 @@ final class X86BasicBlockInterpreter {
         new X86InstructionInterpreter(function, terms, infoFactory, state);
   }
 
-  /// @param reachedAddresses gets the address of each instruction that runs
+  /// Symbolically executes the basic block at `startAddress`, and adds the address of each executed
+  /// instruction to `reachedAddresses`.
   void run(long startAddress, Set<Long> reachedAddresses) {
     for (long address = startAddress; address != 0; instructionCount++) {
       Instruction instruction = function.instructions().get(Math.abs(address));
@@ -60,7 +63,8 @@ final class X86BasicBlockInterpreter {
     }
   }
 
-  /// Returns the address of the next instruction, or 0.
+  /// Symbolically executes one instruction. Returns the address of the next instruction, or 0 if
+  /// the basic block ends.
   private long executeInstruction(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.NOP) {
       return instruction.getNextIP();
@@ -85,7 +89,7 @@ final class X86BasicBlockInterpreter {
         var _ =
             instructionInterpreter.recordEvent(
                 "trap", List.of(terms.internConstant(instruction.getCode())));
-        // A handler of the signal can go on after `int3`.
+        // Execution can continue after `int3` if a signal handler returns.
         if (instruction.getCode() == Code.INT3) {
           return instruction.getNextIP();
         }
@@ -109,7 +113,8 @@ final class X86BasicBlockInterpreter {
     return function.instructions().containsKey(branch.getNearBranchTarget());
   }
 
-  /// The negated address of a branch stands for its jump to another function.
+  /// Records the condition of a branch and adds both outcomes to [#successors]. A jump into another
+  /// function is encoded as the negated address of the branch instruction.
   private void executeConditionalBranch(Instruction instruction) {
     X86FunctionProofFailedException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
@@ -133,7 +138,8 @@ final class X86BasicBlockInterpreter {
     return 0;
   }
 
-  /// What the callee does not write, it hands on to this function's callers.
+  /// Records a tail call with the values of its argument registers. Also records the return value
+  /// registers that the callee may leave unchanged, because their values reach the original caller.
   private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
     instructionInterpreter.events.add(readVectorArgumentCount(callee));
     recordFunctionExit(
@@ -152,7 +158,8 @@ final class X86BasicBlockInterpreter {
     } else {
       recordTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
     }
-    // A jump that is not known to be a switch may still be one.
+    // An unrecognized indirect jump may still implement a `switch`, so in that case follow every
+    // jump table.
     function
         .jumpTables()
         .forEach((address, entries) -> {
@@ -165,7 +172,8 @@ final class X86BasicBlockInterpreter {
         });
   }
 
-  /// A switch adds an entry of its table to the table's address.
+  /// Returns the address of the jump table that an indirect jump uses, if any. Recognizes the
+  /// pattern `table address + table entry` that compilers emit for a `switch`.
   private Optional<Long> findJumpTable(int target) {
     if (terms.getTerm(target) instanceof SymbolicExpressionInterner.Sum sum
         && sum.summands().size() == 2) {
@@ -222,7 +230,8 @@ final class X86BasicBlockInterpreter {
     }
     if (unwindInfo.handlerAddress() != 0) {
       X86SymbolicRegisterState handlerState = state.copy();
-      // The unwinder sets rax and rdx, and takes pushed arguments off the stack.
+      // Before entering an exception handler, the unwinder sets rax (0) and rdx (2), and adjusts
+      // rsp to drop pushed arguments.
       List.of(0, 2, X86RegisterBitmasks.RSP)
           .forEach(register ->
               handlerState.set(

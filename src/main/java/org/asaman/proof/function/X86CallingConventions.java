@@ -1,14 +1,15 @@
 package org.asaman.proof.function;
 
-/// Which registers carry values into and out of the functions of the rebuilt file. Each is a set of
-/// [X86RegisterBitmasks].
+/// Describes which registers carry arguments and return values for the functions of the rebuilt
+/// binary. Register sets are bit masks, as defined in [X86RegisterBitmasks].
 public interface X86CallingConventions {
-  /// What a call does to the registers.
+  /// Describes how a called function uses the registers.
   ///
-  /// @param readMask what it may read
-  /// @param writeMask what it may leave changed
-  /// @param maybePreservedMask which of those a caller may still find as they were
-  /// @param mayBeVariadic whether `al` may tell it the number of vector arguments
+  /// @param readMask the registers that the function may read
+  /// @param writeMask the registers that the function may change
+  /// @param maybePreservedMask the registers in `writeMask` that may still hold their old value
+  ///   after the call
+  /// @param mayBeVariadic true if the function may read the number of vector arguments from `al`
   record CalleeEffects(
       long readMask,
       long writeMask,
@@ -26,7 +27,7 @@ public interface X86CallingConventions {
 
   CalleeEffects calleeEffectsAt(long address);
 
-  /// What callers may rely on after the function has returned, beside what every function
-  /// preserves.
+  /// Returns the bit mask of the registers that callers may read after the function returns, in
+  /// addition to the callee-saved registers.
   long returnRegisterMask();
 }

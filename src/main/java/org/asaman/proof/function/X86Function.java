@@ -4,38 +4,41 @@ import com.github.icedland.iced.x86.Instruction;
 import java.util.List;
 import java.util.Map;
 
-/// One side of a proof: the instructions of a function, and what its file says about their
-/// addresses. Addresses outside the function are given as those of the rebuilt file.
+/// An x86-64 function of the rebuilt or the published binary, with its instructions, jump tables
+/// and unwind information. Addresses outside the function are translated to the rebuilt binary's
+/// addresses, so that the two versions can be compared.
 public interface X86Function {
-  /// Something outside the function, the same for both sides.
+  /// Code or data outside the function that an instruction refers to.
   ///
-  /// @param regionStart tells the end of one section from the start of the next
-  /// @param isConstant whether its bytes never change, and can always be read
+  /// @param address the target's address in the rebuilt binary
+  /// @param regionStart the start of the memory region that holds the target; distinguishes the end
+  ///   of one section from the start of the next
+  /// @param isConstant true if the target's bytes never change and are always readable
   record ExternalTarget(long address, long regionStart, boolean isConstant) {}
 
-  /// What the unwinder knows at an instruction.
+  /// The stack unwinding information that applies at one instruction.
   ///
-  /// @param rules the same text for the same rules
-  /// @param requiredRegisterMask the registers that it takes as they are, as a set of
+  /// @param rules the unwind rules as text; equal rules have equal text
+  /// @param requiredRegisterMask the registers whose current values the unwinder uses, see
   ///   [X86RegisterBitmasks]
-  /// @param handlerAddress where an exception continues; 0 for nowhere
+  /// @param handlerAddress the address of the exception handler, or 0 if there is none
   record UnwindInfo(String rules, long requiredRegisterMask, long handlerAddress) {}
 
   long entryAddress();
 
-  /// By address.
+  /// Returns the function's instructions, keyed by address.
   Map<Long, Instruction> instructions();
 
-  /// What an instruction refers to outside the function.
+  /// Returns the code or data outside this function that the instruction refers to.
   ///
-  /// @throws NotSame if the rebuilt function refers to no such thing
+  /// @throws X86FunctionProofFailedException if the rebuilt function has no corresponding reference
   ExternalTarget resolveTarget(long instructionAddress);
 
-  /// Where each entry leads, for each table of jumps by its [ExternalTarget#address].
+  /// Returns a map from the address of each jump table to the destination addresses of its entries.
   Map<Long, List<Long>> jumpTables();
 
-  /// The rules at an address.
+  /// Returns the stack unwinding information that applies at `address`.
   ///
-  /// @param isCall whether the address is the last byte of a call
+  /// @param isCall true if `address` is the last byte of a call instruction
   UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Walks two functions in step, until it knows for each pair of places which registers are equal
-/// there on every path.
+/// Proves that a rebuilt and a published x86-64 function behave the same. Executes both
+/// symbolically in lockstep, and tracks which registers are equal on every path into each pair of
+/// basic blocks.
 public final class X86FunctionEquivalenceProver {
   private static final int MAX_STEPS_PER_INSTRUCTION = 300;
   private static final int MAX_BLOCK_PAIRS = 50_000;
@@ -29,8 +30,9 @@ public final class X86FunctionEquivalenceProver {
   private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
-  /// For the registers of both sides: a fixed term, or the negated number of a class of equal
-  /// values.
+  /// The register values of both functions on entry to each pair of basic blocks. A non-negative
+  /// element is the ID of a constant expression. Elements with the same negative number hold the
+  /// same unknown value.
   private final Map<BlockPair, int[]> valueClassesByPair = new HashMap<>();
 
   private final NavigableSet<BlockPair> worklist =
@@ -51,9 +53,10 @@ public final class X86FunctionEquivalenceProver {
     this.conventions = conventions;
   }
 
-  /// Returns only if both do the same.
+  /// Proves that the two functions behave the same.
   ///
-  /// @throws NotSame otherwise, and if that cannot be shown
+  /// @throws X86FunctionProofFailedException if the functions differ, or their equivalence cannot
+  ///   be proved
   public static void prove(
       X86Function rebuiltFunction,
       X86Function publishedFunction,
@@ -92,7 +95,8 @@ public final class X86FunctionEquivalenceProver {
                 || reachedAddresses.contains(instruction.getIP()));
   }
 
-  /// Returns the number of steps.
+  /// Checks that a rebuilt and a published basic block have the same side effects, and queues their
+  /// successors. Returns the work done, counted as instructions plus successors.
   private int compareBlocks(BlockPair pair) {
 
     X86BasicBlockInterpreter rebuiltBlock =
@@ -137,7 +141,11 @@ public final class X86FunctionEquivalenceProver {
         + rebuiltBlock.successors.size();
   }
 
-  /// A class that holds the half of a register has at most four bytes, wherever else it occurs.
+  /// Creates the register state of one function on entry to a basic block. An unknown value that
+  /// occurs in a 32-bit register half is limited to 32 bits everywhere.
+  ///
+  /// @param firstSlot the index at which this function's registers start in the array for both
+  ///   functions
   private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
     int[] valueClasses = Objects.requireNonNull(valueClassesByPair.get(pair));
     Set<Integer> halfWidthClasses =
@@ -161,7 +169,9 @@ public final class X86FunctionEquivalenceProver {
     return new X86SymbolicRegisterState(terms, slots, pair.undefinedFlags);
   }
 
-  /// Keeps equal only what is equal on this path too.
+  /// Merges the register values of one more incoming path into the entry state of `pair`. Registers
+  /// stay equal only if they are equal on every path. Queues `pair` for comparison if its state
+  /// changed.
   private void mergeIncomingState(BlockPair pair, int[] valueClasses) {
     int[] previousClasses = valueClassesByPair.getOrDefault(pair, valueClasses);
     Map<List<Integer>, Integer> classIds = new HashMap<>();

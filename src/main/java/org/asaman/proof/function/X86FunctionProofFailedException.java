@@ -1,6 +1,6 @@
 package org.asaman.proof.function;
 
-/// Ends the proof of a function.
+/// Thrown when two x86-64 functions differ, or cannot be proved equivalent.
 public final class X86FunctionProofFailedException extends RuntimeException {
   public X86FunctionProofFailedException(String reason) {
     super(reason, null, false, false);

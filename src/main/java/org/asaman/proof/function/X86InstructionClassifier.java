@@ -7,20 +7,22 @@ import com.github.icedland.iced.x86.OpKind;
 import java.util.HashSet;
 import java.util.Set;
 
-/// What the checker knows of instructions, beside which operands they read and write.
+/// Classifies x86-64 instructions for symbolic execution, for example as moves, as commutative, or
+/// as having side effects.
 final class X86InstructionClassifier {
   private static final Set<Integer> COMMUTATIVE_MNEMONICS =
       parseMnemonics(
           "ADD AND OR XOR IMUL TEST PADDB PADDW PADDD PADDQ PAND POR PXOR ANDPS ANDPD ORPS ORPD XORPS XORPD PMULUDQ PMULLW PCMPEQB PCMPEQW PCMPEQD");
 
-  /// They give 0 if both operands are one register.
+  /// Instructions that produce 0 when both operands are the same register, as in `xor eax, eax`.
   private static final Set<Integer> ZEROING_MNEMONICS = parseMnemonics("XOR SUB PXOR XORPS XORPD");
 
-  /// They copy all bytes of an operand.
+  /// Instructions that copy the whole source operand to the destination.
   private static final Set<Integer> MOVE_MNEMONICS =
       parseMnemonics("MOV MOVZX MOVAPS MOVAPD MOVUPS MOVUPD MOVDQA MOVDQU");
 
-  /// They compute values from values, and never trap.
+  /// Instructions whose result depends only on their inputs, and whose computation never raises a
+  /// CPU exception.
   private static final Set<Integer> PURE_MNEMONICS =
       parseMnemonics(
           """
@@ -32,8 +34,9 @@ final class X86InstructionClassifier {
           PCLMULQDQ AESENC AESENCLAST AESDEC AESDECLAST AESIMC AESKEYGENASSIST\
           """);
 
-  /// They can trap, set the flags of floating point, or touch memory in ways of their own. Both
-  /// sides must have each, in order.
+  /// Instructions that can raise a CPU exception, set floating-point status flags or access memory
+  /// in a special way. The rebuilt and the published function must execute these instructions in
+  /// the same order.
   private static final Set<Integer> SIDE_EFFECT_MNEMONICS =
       parseMnemonics(
           """
@@ -43,7 +46,7 @@ final class X86InstructionClassifier {
           ADDPS ADDPD SUBPS SUBPD MULPS MULPD DIVPS DIVPD CVTSI2SS CVTSI2SD CVTSS2SD CVTSD2SS CVTTSS2SI CVTTSD2SI CVTPS2PD CVTPD2PS CVTDQ2PD CVTDQ2PS\
           """);
 
-  /// They need no alignment of 16 bytes.
+  /// Vector moves whose memory operand need not be aligned to 16 bytes.
   private static final Set<Integer> UNALIGNED_MOVES = parseMnemonics("MOVUPS MOVUPD MOVDQU");
 
   private static final Set<Integer> CONDITIONAL_MOVES = expandConditionCodes("CMOV");
@@ -96,9 +99,10 @@ final class X86InstructionClassifier {
         && !UNALIGNED_MOVES.contains(instruction.getMnemonic());
   }
 
-  /// Whether it is an event. A locked instruction is, and so is `xchg` with memory.
+  /// Returns true if the instruction has side effects whose order matters, as a division or an
+  /// atomic operation does.
   ///
-  /// @throws NotSame if the checker does not know it
+  /// @throws X86FunctionProofFailedException if the instruction is not supported
   static boolean hasSideEffects(Instruction instruction) {
     int mnemonic = instruction.getMnemonic();
     boolean hasMemoryDestination = instruction.getOp0Kind() == OpKind.MEMORY;
@@ -107,13 +111,15 @@ final class X86InstructionClassifier {
             || COMMUTATIVE_MNEMONICS.contains(mnemonic)
             || SIDE_EFFECT_MNEMONICS.contains(mnemonic),
         "an unknown instruction");
-    // With a register for the number of the bit, these reach memory far from their operand.
+    // Reject bit tests on memory with the bit offset in a register, because they can access bytes
+    // far from the memory operand.
     X86FunctionProofFailedException.require(
         !(hasMemoryDestination
             && instruction.getOp1Kind() == OpKind.REGISTER
             && Set.of(Mnemonic.BT, Mnemonic.BTS, Mnemonic.BTR, Mnemonic.BTC).contains(mnemonic)),
         "a bit in memory");
-    // They have two results, which could be meant for one register.
+    // Reject `xadd` and `cmpxchg` between registers: each writes two results, and both could go to
+    // the same register.
     X86FunctionProofFailedException.require(
         hasMemoryDestination || (mnemonic != Mnemonic.XADD && mnemonic != Mnemonic.CMPXCHG),
         "an exchange between registers");

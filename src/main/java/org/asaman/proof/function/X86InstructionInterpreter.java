@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Runs instructions that continue with the next one: changes the state, and notes the events.
+/// Symbolically executes x86-64 instructions other than jumps, calls and returns. Updates the
+/// register state and records side effects, such as stores, in [#events].
 final class X86InstructionInterpreter {
   private static final Set<Integer> SHIFT_MNEMONICS =
       Set.of(
@@ -31,17 +32,19 @@ final class X86InstructionInterpreter {
 
   final X86SymbolicRegisterState state;
 
-  /// Each is a term.
+  /// The side effects so far, such as stores and calls, in execution order. Each element is the ID
+  /// of a symbolic expression.
   final List<Integer> events = new ArrayList<>();
 
   private final X86Function function;
   private final SymbolicExpressionInterner terms;
   private final InstructionInfoFactory infoFactory;
 
-  /// The reads of the stack frame since memory last changed. Their order makes no difference.
+  /// The reads from the stack frame since memory last changed. They are kept apart from other reads
+  /// because their order does not matter.
   private final List<Integer> frameReads = new ArrayList<>();
 
-  /// Stands for the content of all memory.
+  /// The ID of the symbolic expression that represents the current contents of all memory.
   private int memoryTerm;
 
   private int readCount;
@@ -58,7 +61,8 @@ final class X86InstructionInterpreter {
     this.memoryTerm = terms.internOperation("memory");
   }
 
-  /// Notes an event after which memory may be different, and returns a term that stands for it.
+  /// Records a side effect that may change memory, such as a store or a call. Returns the ID of a
+  /// symbolic expression that represents its outcome.
   int recordEvent(Object name, List<Integer> inputs) {
     events.add(
         terms.intern(
@@ -91,13 +95,12 @@ final class X86InstructionInterpreter {
           state.write(instruction.getOp0Register(), computeEffectiveAddress(instruction));
       default -> executeDataInstruction(instruction);
     }
-    // No known instruction reads the auxiliary carry.
+    // Ignore the auxiliary carry flag (AF), because no supported instruction reads it.
     state.undefinedFlags |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
     if (state.get(X86RegisterBitmasks.RSP) != stackPointer) {
       var _ =
-          recordEvent(
-              "stack",
-              List.of(state.get(X86RegisterBitmasks.RSP))); // a signal overwrites what lies below
+          // A signal handler may overwrite memory below rsp.
+          recordEvent("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
     }
   }
 
@@ -160,8 +163,8 @@ final class X86InstructionInterpreter {
     }
   }
 
-  /// The same instruction gives the same results from the same inputs. Its form is part of its
-  /// name.
+  /// Executes an instruction without modelling what it computes. Two results count as equal only if
+  /// the opcode, operand kinds, prefixes and inputs are all equal.
   private void executeAsOpaqueOperation(Instruction instruction) {
     InstructionInfo info = infoFactory.getInfo(instruction);
     List<Integer> inputs = new ArrayList<>();
@@ -177,7 +180,8 @@ final class X86InstructionInterpreter {
               : kind != OpKind.REGISTER || !isWriteOnlyRegister(instruction, info, operand))) {
         inputs.add(readOperand(instruction, operand, Long.BYTES));
       }
-      // Without a match, bsf and a failed cmpxchg keep the upper half too.
+      // The old 64-bit register value is an input too: `bsf` of zero and a failed `cmpxchg` leave
+      // the whole destination unchanged.
       if (kind == OpKind.REGISTER
           && mayPreserveDestination(instruction, info.getOpAccess(operand))) {
         inputs.add(state.get(X86RegisterBitmasks.bitIndexOf(instruction.getOpRegister(operand))));
@@ -222,7 +226,7 @@ final class X86InstructionInterpreter {
                 -register,
                 terms.internOperation("output", result, terms.internConstant(register))));
     if (instruction.getRflagsModified() != 0) {
-      // A count of 0 leaves all flags as they are.
+      // A shift or a repeated string instruction leaves all flags unchanged if its count is 0.
       boolean mayPreserveFlags =
           instruction.isStringInstruction()
               || (SHIFT_MNEMONICS.contains(instruction.getMnemonic())
@@ -244,16 +248,17 @@ final class X86InstructionInterpreter {
             || instruction.getMnemonic() == Mnemonic.LZCNT);
   }
 
-  /// Whether the old value of a register plays no part. An instruction that writes only a part of a
-  /// vector register also reads it, as iced lists it.
+  /// Returns true if the operand is a register that the instruction overwrites without reading it.
+  /// A partial write to a vector register does not qualify, because the iced-x86 decoder also
+  /// reports it as a read.
   private static boolean isWriteOnlyRegister(
       Instruction instruction, InstructionInfo info, int operand) {
     return info.getOpAccess(operand) == OpAccess.WRITE
         && instruction.getOpKind(operand) == OpKind.REGISTER;
   }
 
-  /// The registers that an instruction uses without naming them: those it reads, and negated those
-  /// it writes.
+  /// Returns the registers that an instruction uses implicitly, such as `rax` and `rdx` for `div`.
+  /// A positive register code means a read, and a negated code means a write.
   private static List<Integer> listImplicitRegisters(Instruction instruction) {
     int widthBytes = instruction.getOpCount() == 1 ? operandSizeBytes(instruction, 0) : 0;
     int lowRegister = widthBytes == Long.BYTES ? Register.RAX : Register.EAX;
@@ -312,7 +317,10 @@ final class X86InstructionInterpreter {
         : MemorySize.getSize(instruction.getMemorySize());
   }
 
-  /// @param immediateBytes the size of a number in the instruction itself
+  /// Returns the ID of the symbolic expression for the value of a register, memory or immediate
+  /// operand.
+  ///
+  /// @param immediateBytes the width to which an immediate operand is truncated
   int readOperand(Instruction instruction, int operand, int immediateBytes) {
     return switch (instruction.getOpKind(operand)) {
       case OpKind.REGISTER -> state.read(instruction.getOpRegister(operand));
@@ -337,7 +345,8 @@ final class X86InstructionInterpreter {
       frameReads.add(terms.internOperation("read", memoryTerm, memoryAccess));
       return terms.truncate(frameReads.getLast(), widthBytes);
     }
-    // Another thread may write between two reads, so each has a value of its own.
+    // Another thread may write between two reads of the same address, so each read gets a distinct
+    // symbolic value.
     events.add(
         terms.internOperation("read", memoryTerm, memoryAccess, terms.internConstant(readCount++)));
     return terms.truncate(events.getLast(), widthBytes);
@@ -356,7 +365,8 @@ final class X86InstructionInterpreter {
     }
   }
 
-  /// The address with the size, and whether a wrong alignment faults.
+  /// Returns the ID of a symbolic expression that describes the instruction's memory access: its
+  /// address, its size and whether it must be aligned.
   private int internMemoryAccess(Instruction instruction) {
     return terms.internOperation(
         X86InstructionClassifier.needsAlignment(instruction),

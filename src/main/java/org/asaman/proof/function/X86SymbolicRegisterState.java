@@ -6,12 +6,15 @@ import com.github.icedland.iced.x86.Mnemonic;
 import com.github.icedland.iced.x86.Register;
 import java.util.Arrays;
 
-/// The terms in the registers and flags of one side.
+/// The contents of the x86-64 registers and flags during symbolic execution. Each value is the ID
+/// of an expression in a [SymbolicExpressionInterner].
 final class X86SymbolicRegisterState {
-  /// A general register has two places, as its lower half is often equal where the whole is not.
+  /// The index of xmm0 in [#slots]. The general-purpose registers come first and take two slots
+  /// each, because two registers often agree only in their lower 32 bits.
   private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
-  /// The flags: which instruction set them, its operands, and what it left of earlier flags.
+  /// The index in [#slots] of the instruction that last set the CPU flags. The next three slots
+  /// hold that instruction's two operands and the previous flags.
   private static final int FLAG_SETTER_SLOT =
       FIRST_VECTOR_SLOT + X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
@@ -22,15 +25,20 @@ final class X86SymbolicRegisterState {
 
   private static final int STATUS_FLAGS_MASK = 63;
 
-  /// @param changedFlags the flags that depend on the operands alone
+  /// The instruction that last set the CPU flags.
+  ///
+  /// @param changedFlags the bit mask of the flags whose new values depend only on the
+  ///   instruction's operands
   private record FlagSetter(int mnemonic, int widthBytes, int changedFlags) {}
 
-  /// A condition, or its opposite.
+  /// The condition that an instruction such as `jl` tests: the symbolic expression `term`, or its
+  /// opposite if `isNegated` is true.
   record Condition(int term, boolean isNegated) {}
 
   final int[] slots;
 
-  /// The flags that an instruction has left undefined. Processors differ in them.
+  /// The bit mask of the CPU flags that an instruction has left undefined. Their values vary
+  /// between processors.
   int undefinedFlags;
 
   private final SymbolicExpressionInterner terms;
@@ -49,7 +57,9 @@ final class X86SymbolicRegisterState {
     return slot < FIRST_VECTOR_SLOT;
   }
 
-  /// A whole register by its number, or the flags.
+  /// Returns the symbolic value of a full-width register or of the flags.
+  ///
+  /// @param registerIndex the register's bit index in [X86RegisterBitmasks]
   int get(int registerIndex) {
     if (registerIndex == X86RegisterBitmasks.FLAGS_INDEX) {
       return terms.internOperation(
@@ -75,7 +85,8 @@ final class X86SymbolicRegisterState {
     }
   }
 
-  /// A register as iced names it.
+  /// Returns the symbolic value of a register or sub-register, given as a constant such as
+  /// [Register#EAX].
   int read(int register) {
     int fullValue = get(requireRegisterIndex(register));
     return isHighByteRegister(register)
@@ -127,7 +138,9 @@ final class X86SymbolicRegisterState {
     slots[RIGHT_OPERAND_SLOT] = right;
   }
 
-  /// The term of some flags.
+  /// Returns the symbolic value of the CPU flags in `flagMask`.
+  ///
+  /// @throws X86FunctionProofFailedException if one of these flags is undefined
   int readFlags(int flagMask) {
     X86FunctionProofFailedException.require(
         (flagMask & undefinedFlags) == 0, "it reads an undefined flag");
@@ -146,10 +159,11 @@ final class X86SymbolicRegisterState {
         slots[shouldSwapOperands ? LEFT_OPERAND_SLOT : RIGHT_OPERAND_SLOT]);
   }
 
-  /// `cmp a, b` with `jl` is `cmp b, a` with `jg`, and the opposite of `jge`.
+  /// Returns the condition that the instruction tests, in a canonical form. For example, `cmp a, b;
+  /// jl` and `cmp b, a; jg` give the same condition.
   Condition evaluateCondition(Instruction instruction) {
     int conditionCode = instruction.getConditionCode();
-    boolean isNegated = conditionCode % 2 == 0; // iced lists each condition before its opposite
+    boolean isNegated = conditionCode % 2 == 0; // Each even code negates the code before it.
     int positiveCode = isNegated ? conditionCode - 1 : conditionCode;
     if (terms.getTerm(slots[FLAG_SETTER_SLOT])
             instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter)

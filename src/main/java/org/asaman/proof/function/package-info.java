@@ -1,23 +1,28 @@
-/// Proves that two x86-64 functions do the same, although their instructions differ.
+/// Proves that a rebuilt and a published x86-64 function behave the same, although their
+/// instructions differ.
 ///
-/// [org.asaman.proof.function.X86FunctionEquivalenceProver] walks both functions in step. Each
-/// register holds a term, and equal terms are equal values. Everything that a function does to the
-/// world is an event: a store, a read that can fault, an instruction that can trap, a call, a
-/// return, the condition of a branch. Both functions must have the same events in the same order.
+/// [org.asaman.proof.function.X86FunctionEquivalenceProver] executes both functions symbolically in
+/// lockstep. Each register holds a symbolic expression ("term"), and equal terms have equal values.
+/// Each observable action is recorded as an "event": a store, a read or instruction that can fault,
+/// a call, a return or a branch condition. Both functions must produce the same events in the same
+/// order.
 ///
-/// It assumes this of the rebuilt file, and nothing of the published one:
+/// The proof assumes nothing about the published binary. It assumes the following about the rebuilt
+/// binary:
 ///
-/// 1. It follows the System V calling convention towards other files. So it relies on no register
-///    that a call to another file may change. It passes a static chain only to its own functions
-///    and through pointers, and an import with a name of CPython or libc is that function.
-/// 2. It does not depend on stack memory that it has not written, or on flags that another function
-///    has left undefined.
-/// 3. It jumps through a table only to the entries of its own tables.
-/// 4. A call at the very end of a function does not return, nor does one to `abort` and the like.
-/// 5. No other thread writes to its stack frame between two of its stores.
-/// 6. Only a call throws an exception.
-/// 7. It computes with the address of a function only where `CodeArithmetic` sees that.
-/// 8. Between its own functions it leaves the convention only as compilers do by themselves.
+/// 1. Calls to other binaries follow the System V calling convention, so the code relies on no
+///    register that such a call may change. A static chain pointer is passed only in internal or
+///    indirect calls. An import named like a CPython or libc function is that function.
+/// 2. The code does not depend on uninitialized stack memory, or on flags that another function
+///    left undefined.
+/// 3. A jump through a table goes only to an entry of the code's own jump tables.
+/// 4. A call at the very end of a function does not return, nor does a call to a function such as
+///    `abort`.
+/// 5. No other thread writes to a function's stack frame between two of the function's stores.
+/// 6. Only calls throw exceptions.
+/// 7. `FunctionPointerArithmeticDetector` finds all arithmetic on function addresses.
+/// 8. Internal calls deviate from the calling convention only through ordinary compiler
+///    optimizations.
 ///
-/// Whatever the checker does not know fails the proof, such as x87, MMX and AVX.
+/// Unsupported instructions, such as x87, MMX and AVX, fail the proof.
 package org.asaman.proof.function;

@@ -15,19 +15,20 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
 
-/// Tells new files from those that an earlier state of the input installed too. A pin without
-/// hashes counts by its version.
+/// Decides which dependencies are unchanged since the baseline, the earlier lock file that
+/// `--since` names. A requirement without hashes is compared by version.
 ///
-/// @param baselineDependencies the earlier dependencies for which the same settings still hold
-/// @param baselineLines all that the input listed earlier
-/// @param baselineDirectLines those of them from a repository or a URL for which the same settings
-///   still hold
+/// @param baselineDependencies the baseline's dependencies that no change of settings affects
+/// @param baselineLines all requirements of the baseline
+/// @param baselineDirectLines the baseline's requirements that no change of settings affects, used
+///   to compare git and URL dependencies
 public record BaselineLockFileDiff(
     SettingsLoosenedSinceBaseline loosenedSettings,
     List<DependencyToVerify> baselineDependencies,
     List<RequirementLine> baselineLines,
     List<RequirementLine> baselineDirectLines) {
-  /// Whether a dependency that no index has is pinned to the same commit or hashes as before.
+  /// Returns true if a git or URL dependency is pinned to the same commit or hashes as in the
+  /// baseline lock file.
   public boolean isUnchanged(RequirementLine currentLine) {
     boolean isPinned =
         currentLine.target() instanceof RequirementTarget.NonIndexDependency nonIndexTarget
@@ -41,7 +42,8 @@ public record BaselineLockFileDiff(
                     && oldLine.hashes().equals(currentLine.hashes()));
   }
 
-  /// The release that an update replaces: the nearest older one, or else the oldest newer one.
+  /// Returns the dependency in the baseline lock file that `currentRelease` replaces. Picks the
+  /// project's highest version up to the current one or, after a downgrade, its lowest version.
   public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
     List<DependencyToVerify> sortedCandidates =
         baselineLines.stream()
@@ -56,7 +58,8 @@ public record BaselineLockFileDiff(
         .or(() -> sortedCandidates.stream().findFirst());
   }
 
-  /// Whether exactly these files were permitted. This needs no index.
+  /// Returns true if the baseline lock file lists the dependency with exactly the same files and
+  /// hashes. Does not contact the index.
   public boolean isUnchanged(DependencyToVerify currentDependency) {
     return findInBaseline(currentDependency)
         .anyMatch(oldDependency ->
@@ -65,7 +68,8 @@ public record BaselineLockFileDiff(
                     .equals(filesWithoutUploadTimes(currentDependency, _ -> true)));
   }
 
-  /// Whether this wheel of a changed dependency was permitted, with the same name and source.
+  /// Returns true if the baseline lock file already allowed this wheel, with the same name, hash
+  /// and sdist. Other wheels of the dependency may have changed.
   public boolean isUnchanged(DependencyToVerify currentDependency, WheelToVerify.Published wheel) {
     Predicate<String> isWheelOrItsSdist =
         name -> name.equals(wheel.filename()) || !name.endsWith(".whl");
@@ -80,7 +84,8 @@ public record BaselineLockFileDiff(
                     .isEmpty()
                 && filesWithoutUploadTimes(oldDependency, isWheelOrItsSdist)
                     .equals(filesWithoutUploadTimes(currentDependency, isWheelOrItsSdist))
-                // Without names, a hash that is gone may be that of the earlier source.
+                // If the lock file has no file names, a removed hash counts as a change, because it
+                // may have been the sdist's hash.
                 && (!oldDependency.files().isEmpty()
                     || currentDependency.hashes().containsAll(oldDependency.hashes())));
   }
@@ -96,7 +101,8 @@ public record BaselineLockFileDiff(
     return dependency.hashes().contains(Hash.sha256(sha256));
   }
 
-  /// Without upload times, which a newer tool adds to the same lock.
+  /// Returns the locked files whose names pass `nameFilter`. Drops upload times, because a newer
+  /// package manager may add them to an otherwise unchanged lock file.
   private static Set<LockedFile> filesWithoutUploadTimes(
       DependencyToVerify dependency, Predicate<String> nameFilter) {
     return dependency.files().stream()

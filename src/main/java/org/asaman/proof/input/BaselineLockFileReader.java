@@ -46,7 +46,8 @@ import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.proof.model.LoosenedVerificationSetting;
 import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
 
-/// Reads what the input files installed earlier. When in doubt, everything in a file counts as new.
+/// Reads the earlier versions of the lock and requirements files for `verify --since`. If a file
+/// cannot be compared reliably, all of its dependencies count as new.
 public final class BaselineLockFileReader {
   private final BaselineRevision baseline;
   private final PythonInterpreter python;
@@ -57,8 +58,11 @@ public final class BaselineLockFileReader {
   private final List<RequirementLine> baselineLines = new ArrayList<>();
   private final List<RequirementLine> baselineDirectLines = new ArrayList<>();
 
-  /// @param selection of the command line, without what today's settings add
-  /// @param otherPlatformReleases the releases of this run that only other platforms install
+  /// Creates a reader for the lock files as they were at `baseline`.
+  ///
+  /// @param selection the groups and extras from the command line, without those that the current
+  ///   settings add
+  /// @param otherPlatformReleases the currently locked releases that only other platforms install
   public BaselineLockFileReader(
       BaselineRevision baseline,
       PythonInterpreter python,
@@ -105,7 +109,8 @@ public final class BaselineLockFileReader {
         throw AsamanException.unreadable(baseline.reference(), e);
       }
     }
-    // Another project may have accepted what is new in this one.
+    // Recheck a dependency that is new to one project even if another project already had it. It
+    // may have passed there only because that project accepted its findings.
     for (InterpreterFilteredRequirements input : inputs) {
       dependenciesOnAllPlatforms(input)
           .filter(dependency ->
@@ -268,7 +273,9 @@ public final class BaselineLockFileReader {
         : input;
   }
 
-  /// A package that moves from other platforms to this one is new: only now can it be rebuilt.
+  /// Returns true if the requirement's release is still installed only on other platforms. A
+  /// package that now applies to this platform counts as new, because it could not be rebuilt
+  /// before.
   private boolean isStillForOtherPlatform(RequirementLine baselineLine) {
     return DependencyToVerify.of(baselineLine)
         .filter(dependency -> otherPlatformReleases.contains(dependency.release()))
@@ -280,7 +287,8 @@ public final class BaselineLockFileReader {
     return input.lines().stream().flatMap(line -> DependencyToVerify.of(line).stream());
   }
 
-  /// Under `no-binary`, nobody verified the wheels of a dependency.
+  /// Returns the dependencies that `no-binary` does not apply to. The wheels of `no-binary`
+  /// dependencies were never verified.
   private static Stream<DependencyToVerify> dependenciesAllowingWheels(
       InterpreterFilteredRequirements input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
@@ -288,7 +296,8 @@ public final class BaselineLockFileReader {
         .filter(dependency -> !noBinary.test(dependency.release().name()));
   }
 
-  /// Notes a change, and returns whether they are the same.
+  /// Returns true if the two lists of package indexes are equal. Otherwise records the change in
+  /// [#loosenedSettings] and returns false.
   private boolean checkIndexesUnchanged(
       InterpreterFilteredRequirements input,
       List<String> baselineIndexes,
@@ -314,7 +323,8 @@ public final class BaselineLockFileReader {
   }
 
   private Stream<String> listIndexes(Path file, Stream<String> options) {
-    // A comparison need not recognize the public index, so a place that is no index stands for it.
+    // The file's path serves as a dummy for the default index URL, because comparing two lists of
+    // indexes does not need the real URL.
     return Stream.concat(
         options,
         PackageManagerSettings.readIndexes(
@@ -342,7 +352,8 @@ public final class BaselineLockFileReader {
         .map(PipOptionLine::rawText);
   }
 
-  /// What a project says about its Python. Another Python installs other wheels of the same lock.
+  /// Returns the Python versions that the lock file and any `.python-version` files ask for. They
+  /// matter because another Python installs different wheels from the same lock file.
   private static List<String> readPythonConstraints(Path file, Path repositoryRoot)
       throws IOException {
     List<String> constraints = new ArrayList<>();

@@ -31,9 +31,9 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the earlier state of an input file.
+/// Retrieves the earlier version of a lock or requirements file that `--since` refers to.
 ///
-/// @param reference a git revision or an older file
+/// @param reference a git revision, or the path of an older copy of the file
 public record BaselineRevision(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS_FILE_NAMES =
       Stream.of(
@@ -46,12 +46,14 @@ public record BaselineRevision(String reference, Map<String, String> environment
           .toList();
   private static final long MAX_SETTINGS_BYTES = 4L << 20;
 
-  /// An input file as it was.
+  /// An earlier version of a lock or requirements file.
   ///
-  /// @param file it need not exist
-  /// @param root holds the copies of the revision's files
+  /// @param file the path of the earlier version; does not exist if the revision lacks the file
+  /// @param root the temporary directory into which the revision's files are extracted
+  /// @param revision empty if the user named an older file instead of a git revision
   public record FileSnapshot(Path file, Path root, Optional<LocalGitRevision> revision) {
-    /// Replaces the paths of copies with those of today's files.
+    /// Rewrites the paths in `text` that point into the temporary copy of the revision, so that
+    /// they point into the git working tree.
     String toWorkingTreePaths(String text) {
       return revision
           .map(gitRevision -> gitRevision.git().folder())
@@ -61,7 +63,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
           .orElse(text);
     }
 
-    /// Copies the files that a requirements file includes, level by level.
+    /// Extracts from the git revision all files that the requirements file includes, directly or
+    /// indirectly.
     public void extractIncludedFiles(DependencyFileReader reader) {
       if (revision.isPresent() && !DependencyFileReader.isLock(file)) {
         Set<Path> seenFiles = new HashSet<>(Set.of(file));
@@ -74,12 +77,16 @@ public record BaselineRevision(String reference, Map<String, String> environment
       }
     }
 
-    /// The settings of the revision, with the patches that they name.
+    /// Reads the project's settings as of the git revision, and extracts the patch files that they
+    /// refer to.
     ProjectConfig readSettings() {
       return readSettingsBeside(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
-    /// The same for those beside a path of the copy.
+    /// Reads the settings in the directory of `siblingPath`, and extracts the patch files that they
+    /// refer to.
+    ///
+    /// @param siblingPath a path inside the temporary copy of the git revision
     public ProjectConfig readSettingsBeside(Path siblingPath) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = siblingPath.resolveSibling(name);
@@ -107,10 +114,11 @@ public record BaselineRevision(String reference, Map<String, String> environment
     }
   }
 
-  /// Returns the earlier file, and reports the commit that it is from. Refuses an ambiguous name.
+  /// Returns `input` as it was at the merge base of [#reference] and `HEAD`, and reports that
+  /// commit. If the reference names a file, returns that file. Rejects an ambiguous reference.
   ///
-  /// @param input its folder is a real path
-  /// @param scratch an empty folder
+  /// @param input the current lock file, with symbolic links in its directory resolved
+  /// @param scratch an empty directory for the extracted files
   public FileSnapshot extractAtMergeBase(Path input, Path scratch, ProgressListener listener)
       throws IOException {
     return extractSnapshot(
@@ -120,7 +128,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
         directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
-  /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
+  /// Returns `input` as it is in the commit that [#reference] names, rather than at that commit's
+  /// merge base with `HEAD`.
   public FileSnapshot extractAtRevision(Path input, Path scratch, ProgressListener listener)
       throws IOException {
     return extractSnapshot(
@@ -157,7 +166,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
     }
     requireUnambiguousReference(revision.git());
     listener.note("comparing with commit " + revision.commit() + " (--since " + reference + ")");
-    // The search for uv's settings must end here, even if the cache lies in the project.
+    // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search could
+    // reach the current project, if the cache directory is inside it.
     Files.createFile(scratch.resolve("pyproject.toml"));
     Path root = Files.createDirectory(scratch.resolve("repository"));
     Path file =
@@ -181,7 +191,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
         .isPresent();
   }
 
-  /// The change under review could add a file named `main` to a clone that lacks this branch.
+  /// Returns true if the `--since` argument names a file but may have been meant as a git revision.
+  /// A malicious change could add a file named `main` to a clone that lacks that branch.
   private boolean mayMeanRevision() {
     Path file = Path.of(reference);
     return !file.isAbsolute()
@@ -207,7 +218,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
         Hint.of("give a full ref name or commit hash, or name the file as ./" + reference));
   }
 
-  /// A copy such as `uv.lock.old` has the format of today's file.
+  /// Uses an older copy of the input file as the baseline. A file such as `uv.lock.old` is copied
+  /// to the name of `input`, because the name determines the lock format.
   private FileSnapshot snapshotFromFile(Path baselineFile, Path input, Path scratch)
       throws IOException {
     throwUsageIf(

@@ -31,10 +31,10 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.proof.model.VerificationCoverage;
 
-/// Finds every wheel of a dependency that the input permits and that an installer could take.
+/// Finds every wheel of a dependency that the lock file allows and that an installer could pick.
 ///
-/// Installers rank wheels differently, and differ on yanked files and `requires-python`. So nothing
-/// is ranked here.
+/// No single best wheel is chosen, because installers differ in how they rank wheels and treat
+/// yanked files and `requires-python`.
 public record InstallableWheelFinder(
     DiskCacheStore store,
     PackageIndexClient index,
@@ -49,8 +49,9 @@ public record InstallableWheelFinder(
     this(store, index, python, wheelFilter, false);
   }
 
-  /// @param includesAllPlatforms whether installers on other systems and for other Pythons count
-  ///   too
+  /// Creates a finder for the wheels that `python` can install.
+  ///
+  /// @param includesAllPlatforms true to also find wheels for other platforms and Python versions
   public InstallableWheelFinder(
       DiskCacheStore store,
       PackageIndexClient index,
@@ -60,16 +61,16 @@ public record InstallableWheelFinder(
     this(store, index, new InstallableWheelNameMatcher(python), wheelFilter, includesAllPlatforms);
   }
 
-  /// The wheels of one dependency. If there are none and none is missing, an installer builds its
-  /// source distribution.
+  /// The wheels to verify for one dependency. If `wheels` and `missing` are both empty, an
+  /// installer would build the sdist.
   ///
-  /// @param yanked the index's reason, by the name of the wheel
+  /// @param yanked the index's reason for each yanked wheel, keyed by file name
   public record WheelSelection(
       List<WheelToVerify.Published> wheels,
       List<VerificationCoverage.SkippedItem> leftOut,
       List<UnavailableDistributionFile> missing,
       Map<String, String> yanked) {
-    /// The same for an installer that takes no wheel of it.
+    /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
     public WheelSelection withoutWheels() {
       return new WheelSelection(
           List.of(),
@@ -85,7 +86,10 @@ public record InstallableWheelFinder(
     }
   }
 
-  /// Fails if the index contradicts the input, or lacks a release that no lock describes.
+  /// Selects the wheels of a dependency to verify.
+  ///
+  /// @throws AsamanException if the index contradicts the locked hashes, or if neither the index
+  ///   nor the lock file lists files for the release
   public WheelSelection select(DependencyToVerify dependency) {
     Release release = dependency.release();
     index.requireNotQuarantined(release.name());
@@ -177,7 +181,8 @@ public record InstallableWheelFinder(
         findLockedUploadTime(wheel, dependency));
   }
 
-  /// An installer may build any permitted source distribution where no wheel fits.
+  /// Returns the locked sdists that none of `wheels` is compared with. They are reported as
+  /// unverified, because an installer may build any locked sdist when no wheel is compatible.
   private static Stream<VerificationCoverage.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
     Set<DistributionFile> comparedSdists =
@@ -213,7 +218,8 @@ public record InstallableWheelFinder(
         .findFirst();
   }
 
-  /// Downloads wheels of other platforms only while they may explain a listed hash.
+  /// Returns the files with missing hashes filled in, downloading files as needed. Wheels that will
+  /// not be verified are downloaded only while a locked hash still matches no file.
   private List<DistributionFile> fillInHashes(
       List<DistributionFile> indexFiles, DependencyToVerify dependency) {
     List<DistributionFile> files = new ArrayList<>(indexFiles);
@@ -236,8 +242,9 @@ public record InstallableWheelFinder(
     return files;
   }
 
-  /// The same wheels by the first index's word alone or, if there are none, the source
-  /// distribution. Downloads only for a line of an input, where the stated hashes do not suffice.
+  /// Returns the dependency's installable wheels on the first index that has the project, or its
+  /// sdist if there are none. Downloads a file only if the index's hashes are not enough to match
+  /// it against the lock or requirements file.
   public List<DistributionFile> listInstallableFiles(DependencyToVerify dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
@@ -252,7 +259,8 @@ public record InstallableWheelFinder(
     return wheels.isEmpty() ? findSdist(release, files, dependency).stream().toList() : wheels;
   }
 
-  /// `==1.0` also permits `1.0+local`.
+  /// Returns the files that belong to the release, including local versions: `==1.0` also matches
+  /// `1.0+local`. Throws if `files` is empty.
   private List<DistributionFile> filterByRelease(Release release, List<DistributionFile> files) {
     if (files.isEmpty()) {
       throw AsamanException.notFound(
@@ -269,8 +277,8 @@ public record InstallableWheelFinder(
         .toList();
   }
 
-  /// An input that lists none of these files says nothing about them, as one with only the hashes
-  /// of sources.
+  /// Returns the files that have one of the dependency's locked hashes. Returns all files if none
+  /// matches, as happens for wheels when only the sdist's hash is locked.
   private static List<DistributionFile> filterByLockedHashes(
       List<DistributionFile> files, DependencyToVerify dependency) {
     List<DistributionFile> matchingFiles =
@@ -296,8 +304,8 @@ public record InstallableWheelFinder(
         : installableWheels;
   }
 
-  /// The locked source distribution, if the input locks one; that of the wheel's own version comes
-  /// first.
+  /// Returns the sdist to compare the release's wheels with. Prefers an sdist whose hash is locked,
+  /// and then one with exactly the release's version.
   private static Optional<DistributionFile> findSdist(
       Release release, List<DistributionFile> files, DependencyToVerify dependency) {
     return filterByLockedHashes(files.stream().filter(file -> !file.isWheel()).toList(), dependency)
@@ -318,12 +326,14 @@ public record InstallableWheelFinder(
     return file.sha256().orElseGet(() -> index.download(file, List.of(), store).hash());
   }
 
-  /// Downloads and hashes a file, unless one stated SHA-256 decides whether the input permits it.
+  /// Downloads the file and returns it with the hashes of its content added. Skips the download if
+  /// the SHA-256 from the index is enough to tell whether the lock file allows the file.
   private DistributionFile withComputedHashes(
       DistributionFile file, DependencyToVerify dependency) {
     Set<String> algorithms = new TreeSet<>(Set.of("sha256"));
     dependency.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
-    // Installers may download a wheel whose stated hash is not listed, and accept it by its bytes.
+    // The index may state a wrong hash. An installer could still download the wheel and accept it
+    // because its real hash is locked.
     boolean isUnlistedWheel =
         file.isWheel() && dependency.files().isEmpty() && !file.hasAnyHash(dependency.hashes());
     if (!isUnlistedWheel

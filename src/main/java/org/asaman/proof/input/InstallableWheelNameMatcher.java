@@ -18,7 +18,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelTag;
 
-/// Reads the names of wheels as leniently as any installer does.
+/// Decides from a wheel's file name whether a given Python can install the wheel. Accepts malformed
+/// names too if some installer does.
 public final class InstallableWheelNameMatcher {
   private static final Pattern PADDED_NUMBER_PATTERN =
       Pattern.compile("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)");
@@ -27,12 +28,12 @@ public final class InstallableWheelNameMatcher {
 
   InstallableWheelNameMatcher(PythonInterpreter python) {
     Set<WheelTag> tags = new HashSet<>(python.tags());
-    tags.add(new WheelTag("cp3", "none", "any")); // pip before 20 takes it
+    tags.add(new WheelTag("cp3", "none", "any")); // pip before version 20 accepts this tag.
     supportedTagsByPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));
   }
 
-  /// The version of a wheel or source distribution. Older pip reads `1.0_1` as `1.0.post1`, and
-  /// drops a suffix such as `_py3.9`.
+  /// Parses the version from the file name of a wheel or sdist. Like older pip, reads `1.0_1` in a
+  /// wheel name as `1.0.post1` and drops a suffix such as `_py3.9`.
   static Optional<Version> parseVersion(DistributionFile file, ProjectName project) {
     if (!file.isWheel()) {
       return file.version(project);
@@ -45,15 +46,16 @@ public final class InstallableWheelNameMatcher {
         : Optional.empty();
   }
 
-  /// Whether some installer takes the file as a wheel for this Python and machine.
+  /// Returns true if at least one installer would accept the file as a wheel for the target Python
+  /// and platform.
   boolean isInstallable(DistributionFile file) {
     return file.isWheel()
         && !isVariant(file.filename())
         && hasSupportedTag(splitFileName(file.filename()));
   }
 
-  /// Whether a label follows the tags, as in `demo-1.0-py3-none-any-x86_64_v3.whl`. Installers take
-  /// such a wheel only on request.
+  /// Returns true if the wheel name ends in a variant label, such as `x86_64_v3` in
+  /// `demo-1.0-py3-none-any-x86_64_v3.whl`. Installers pick variant wheels only on request.
   boolean isVariant(String filename) {
     List<String> parts = splitFileName(filename);
     int partCount = parts.size();
@@ -64,7 +66,8 @@ public final class InstallableWheelNameMatcher {
         && parts.getLast().matches("[0-9a-z_.]+")
         && !hasSupportedTag(
             Stream.concat(parts.stream().limit(2), parts.stream().skip(partCount - 3L)).toList())
-        // Older pip reads the label as part of the last platform, and takes any other of several.
+        // Older pip reads the variant label as part of the last platform tag, so it still installs
+        // the wheel if another of its platform tags matches.
         && !hasSupportedTag(
             List.of(
                 "",
@@ -74,7 +77,8 @@ public final class InstallableWheelNameMatcher {
                 parts.get(partCount - 2) + "-"));
   }
 
-  /// Whether the name is that of a wheel that no installer takes here.
+  /// Returns true if `filename` names a wheel that no installer would pick for the target Python
+  /// and platform.
   boolean isForOtherPlatform(String filename) {
     return filename.endsWith(".whl")
         && (isVariant(filename) || !hasSupportedTag(splitFileName(filename)));
@@ -85,7 +89,8 @@ public final class InstallableWheelNameMatcher {
     if (partCount < 5) {
       return false;
     }
-    // With too many dashes, installers disagree on where the tags are. Then any part may be one.
+    // If the name has too many dashes, installers disagree on where the tags are. So treat every
+    // part after the version as a possible tag.
     boolean isWellFormed = partCount == 5 || (partCount == 6 && parts.get(2).matches("\\d.*"));
     List<Set<String>> tagSets =
         (isWellFormed
@@ -98,14 +103,16 @@ public final class InstallableWheelNameMatcher {
             tagSets.get(0).contains(tag.interpreter()) && tagSets.get(1).contains(tag.abi()));
   }
 
-  /// uv parses the numbers in a tag, so `manylinux_2_017` means `manylinux_2_17`.
+  /// Splits a tag set such as `py2.py3` into tags, and adds each tag's spelling without leading
+  /// zeros. uv reads `manylinux_2_017` as `manylinux_2_17`.
   private static Set<String> expandTagSet(String tagSet) {
     return Stream.of(tagSet.split("\\."))
         .flatMap(tag -> Stream.of(tag, PADDED_NUMBER_PATTERN.matcher(tag).replaceAll("$1")))
         .collect(Collectors.toSet());
   }
 
-  /// Older pip decodes the percent escapes of a name twice.
+  /// Splits a wheel's file name at the dashes into lowercase parts. Decodes any remaining percent
+  /// escapes first, because older pip decodes file names twice.
   private static List<String> splitFileName(String filename) {
     String escapedName =
         (filename.contains("%") ? filename.replaceAll("%(?!\\p{XDigit}{2})", "%25") : filename)

@@ -15,22 +15,24 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.proof.model.VerificationCoverage;
 
-/// Checks that each hash of a dependency belongs to a file of its release, under the name that the
-/// lock gives it. Otherwise an installer could take bytes that were not verified.
+/// Checks that each locked hash of a dependency belongs to a file on the index, under the locked
+/// file name. Otherwise an installer could accept bytes that were never verified.
 ///
-/// A mirror may lack files. That leaves them unverified, but contradicts nothing.
+/// A file that the index lacks is reported as unverified and not as a mismatch, because mirrors may
+/// be incomplete.
 ///
-/// @param otherPlatformWheels locked wheels that the index lacks and that no installer takes here
-/// @param surplusHashes nameless hashes that fit no file, while all that the index offers here is
-///   listed
+/// @param otherPlatformWheels the locked wheels for other platforms that the index lacks
+/// @param surplusHashes the locked hashes that are left over after every installable wheel on the
+///   index was matched
 record LockHashesAgainstIndexCheck(
     List<UnavailableDistributionFile> unavailableFiles,
     List<String> otherPlatformWheels,
     List<Hash> surplusHashes) {
-  /// Fails if the index contradicts the input.
+  /// Compares the locked hashes of a dependency with the index's `files`, and throws if they
+  /// contradict each other.
   ///
-  /// @param unconfiguredIndex the lock's index if it is not configured; its files may have the same
-  ///   names
+  /// @param unconfiguredIndex the index that the lock file names, if the user has not configured
+  ///   it; that index may serve different files under the same names
   static LockHashesAgainstIndexCheck check(
       DependencyToVerify dependency,
       List<DistributionFile> files,
@@ -82,7 +84,8 @@ record LockHashesAgainstIndexCheck(
     return new LockHashesAgainstIndexCheck(unavailableFiles, otherPlatformWheels, List.of());
   }
 
-  /// An offered file that is not listed may have replaced the one with the unexplained hash.
+  /// Returns true if the index has installable wheels, and the locked hashes cover all of them and
+  /// an sdist, if there is one. A file that is not covered may have replaced a locked file.
   private static boolean locksAllInstallableFiles(
       DependencyToVerify dependency,
       List<DistributionFile> files,
@@ -106,7 +109,7 @@ record LockHashesAgainstIndexCheck(
                     VerificationCoverage.SkipReason.HASH, release.displayName() + " " + hash)));
   }
 
-  /// The hashes without a file name that none of the files is known to have.
+  /// Returns the locked hashes that have no file name in the lock file and match none of `files`.
   static List<Hash> findUnmatchedHashes(
       DependencyToVerify dependency, List<DistributionFile> files) {
     Set<Hash> matchedHashes = new HashSet<>();

@@ -11,12 +11,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Finds the release that a project's name alone stands for.
+/// Finds the newest release of a project that the user named without a version.
 final class NewestReleaseFinder {
   private NewestReleaseFinder() {}
 
-  /// Skips what is yanked or not for this Python, and takes a pre-release only if there is nothing
-  /// else.
+  /// Returns the newest release that supports `python` and is not yanked. Picks a pre-release only
+  /// if no final release qualifies.
   static Release find(ProjectName name, PackageIndexClient index, PythonInterpreter python) {
     InstallableWheelNameMatcher nameMatcher = new InstallableWheelNameMatcher(python);
     Version pythonVersion = Version.parse(python.version());

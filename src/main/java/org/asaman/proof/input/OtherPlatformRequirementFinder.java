@@ -18,7 +18,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.model.DependencyToVerify;
 
-/// Finds the lines of an input that apply only to other systems or Pythons.
+/// Finds the requirements in a lock or requirements file that apply only to other platforms or
+/// Python versions.
 final class OtherPlatformRequirementFinder {
   private OtherPlatformRequirementFinder() {}
 
@@ -51,7 +52,8 @@ final class OtherPlatformRequirementFinder {
         DependencyToVerify.of(line).map(DependencyToVerify::release));
   }
 
-  /// Constraints may pin another version for each platform.
+  /// Returns one pinned copy of `line` for each constraint that pins its version, because each
+  /// platform may have its own constraint. Returns `line` itself if there is no such constraint.
   private static Stream<RequirementLine> applyEachConstraint(
       RequirementLine line, RequirementsFile file) {
     List<RequirementLine> pinnedLines = new ArrayList<>();
@@ -59,7 +61,8 @@ final class OtherPlatformRequirementFinder {
       if (constraint.target().name().equals(line.target().name())) {
         RequirementsFile singleConstraintFile =
             new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
-        // After an error, no platform installs the line under this constraint.
+        // Skip a constraint that conflicts with the requirement, because no platform can install
+        // that combination.
         ExceptionTranslator.tryGet(
                 () -> singleConstraintFile.applyConstraints(line, Marker.ANY_PLATFORM))
             .ifPresent(pinnedLines::add);

@@ -28,7 +28,8 @@ import org.asaman.proof.model.LoosenedVerificationSetting;
 import org.asaman.proof.model.LoosenedVerificationSetting.Kind;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// Compares the earlier settings of a project with today's.
+/// Compares a project's current settings with its settings at the `--since` revision. Finds the
+/// settings that became less strict, and the packages that must be verified again.
 final class ProjectSettingsComparer {
   private static final Pattern FILE_SELECTION_OPTION =
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
@@ -40,7 +41,10 @@ final class ProjectSettingsComparer {
   private final Set<ProjectName> packagesWithRevokedAcceptance;
   private final List<LoosenedVerificationSetting> loosenedSettings = new ArrayList<>();
 
-  /// @param toWorkingTreePaths turns the paths in an earlier value into today's
+  /// Compares the two configurations and records each setting that became less strict.
+  ///
+  /// @param toWorkingTreePaths rewrites the paths in `baselineConfig`, which point into a temporary
+  ///   checkout, to paths in the working tree
   ProjectSettingsComparer(
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
@@ -69,7 +73,8 @@ final class ProjectSettingsComparer {
     return List.copyOf(loosenedSettings);
   }
 
-  /// Whether any wheel that passed before may fail now.
+  /// Returns true if a project-wide setting changed so that any wheel that passed verification
+  /// before may now fail.
   boolean affectsAllPackages() {
     return requiredLevelOf(currentConfig).compareTo(requiredLevelOf(baselineConfig)) < 0
         || currentConfig.verify().flags().stream()
@@ -87,7 +92,8 @@ final class ProjectSettingsComparer {
             .equals(fileSelectionOptions(currentConfig).toList());
   }
 
-  /// Whether the release lost an exception, has another repository, or is built differently.
+  /// Returns true if the release must be verified again: its repository or build settings changed,
+  /// or a finding for it is no longer allowed.
   boolean affects(Release release) {
     return hasLostExemption(release.name())
         || !toWorkingTreePaths
@@ -99,14 +105,16 @@ final class ProjectSettingsComparer {
             .equals(currentConfig.forPackage(release.name(), release.version()).lockLines());
   }
 
-  /// Whether something was accepted of a package that no longer is.
+  /// Returns true if the baseline settings had an allow entry or an accepted finding for the
+  /// package that the current settings no longer cover.
   boolean hasLostExemption(ProjectName name) {
     return findUncoveredAllowEntries(baselineConfig.verify(), currentConfig.verify())
             .anyMatch(removedEntry -> removedEntry.name().equals(name))
         || packagesWithRevokedAcceptance.contains(name);
   }
 
-  /// The decisions that the other settings lack. A new reason makes no new decision.
+  /// Returns the findings that `settings` accepts and `otherSettings` does not. Entries that differ
+  /// only in their `reason` text count as equal.
   private static Stream<AcceptedFinding> acceptedFindingsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
     Function<AcceptedFinding, List<?>> toKey =
@@ -167,7 +175,8 @@ final class ProjectSettingsComparer {
         .forEach(flag -> recordLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 
-  /// The exceptions that accept something which the other settings do not.
+  /// Returns the allow entries in `settings` that permit something that `otherSettings` does not
+  /// permit.
   private static Stream<VerificationConfig.AllowEntry> findUncoveredAllowEntries(
       VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()
@@ -234,7 +243,8 @@ final class ProjectSettingsComparer {
         compareBuilder(oldBuilder, newBuilder);
       }
     }
-    // A builder that is gone can no longer object.
+    // Removing a trusted builder weakens verification, because that builder can no longer report a
+    // mismatch.
     oldBuildersByName
         .keySet()
         .forEach(name -> recordLoosenedSetting(Kind.BUILDER_REMOVED, name, "", ""));

@@ -29,17 +29,17 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.WheelPublisherIdentity;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// Finds and fetches the wheels that an index hosts.
+/// Looks up published wheels and their sdists on a package index, and downloads the wheels.
 public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexClient index) {
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
 
-  /// Which of a release's wheels are meant.
+  /// Selects which wheels of a release to verify.
   public enum WheelFilter {
-    /// All that an installer could take here.
+    /// Every wheel that an installer could pick on this platform.
     BEST,
-    /// Those for every platform.
+    /// Only pure Python wheels, which run on every platform.
     PURE,
-    /// Those for this platform.
+    /// Only platform-specific wheels.
     NATIVE;
 
     @Override
@@ -48,14 +48,13 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     }
   }
 
-  /// A release's wheel and sdist as an index lists them.
+  /// The index entries of a wheel and of the sdist of its release.
   ///
-  /// @param wheel none where a wheel was named that the index does not have
-  /// @param releaseHasNativeWheels whether the release has wheels with machine code too
+  /// @param wheel empty if the index does not have the requested wheel
   public record WheelAndSdist(
       Optional<DistributionFile> wheel, DistributionFile sdist, boolean releaseHasNativeWheels) {}
 
-  /// The newest setuptools that had a wheel at a moment.
+  /// Returns the newest stable setuptools version whose wheel was published before `cutoff`.
   public Optional<Version> findNewestSetuptoolsAt(Instant cutoff) {
     return index.listFiles(SETUPTOOLS).stream()
         .filter(file -> file.isWheel() && file.yanked().isEmpty())
@@ -66,7 +65,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .or(() -> new ReleaseDateFinder(store, index).findNewestVersionAt(SETUPTOOLS, cutoff));
   }
 
-  /// The newest earlier release that has a source distribution.
+  /// Returns the project's newest version that is older than `release` and has an sdist.
   public Optional<Version> findLastVersionWithSdistBefore(Release release) {
     return index.listFilesUnfiltered(release.name()).stream()
         .filter(file -> !file.isWheel())
@@ -75,7 +74,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .max(Comparator.naturalOrder());
   }
 
-  /// The wheel that is meant, if the index has it, and the sdist of its release.
+  /// Looks up the target wheel and the sdist of its release. The result has no wheel if the target
+  /// is a local file that the index does not list.
   public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
     return switch (target) {
       case WheelToVerify.Published published -> findByHashes(published);
@@ -93,7 +93,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     };
   }
 
-  /// The source distribution of a wheel, or the published wheel itself if its release has none.
+  /// Returns the sdist of the target wheel, or the published wheel itself if its release has no
+  /// sdist.
   public DistributionFile findSdistOrWheel(WheelToVerify target) {
     if (target instanceof WheelToVerify.Published wheel && wheel.source().isEmpty()) {
       return findWheelFile(wheel);
@@ -147,7 +148,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         wheel.filename());
   }
 
-  /// Where an index states no hashes, only the content tells several files apart.
+  /// Returns the file that has `hash`, or throws if there is none. If the index lists several files
+  /// without hashes, downloads them to find the match.
   private DistributionFile findFileWithHash(
       List<DistributionFile> files, Hash hash, String fileDescription) {
     return files.stream()
@@ -164,14 +166,15 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .withHash(hash);
   }
 
-  /// The content of a published wheel.
+  /// Downloads a published wheel unless it is cached, and returns its digest in the cache.
   public Digest download(WheelToVerify.Published wheel) {
     return store
         .findBySha256(wheel.sha256())
         .orElseGet(() -> download(wheel.release().name(), findWheelFile(wheel)));
   }
 
-  /// The SHA-256 of the hosted wheel of a file's name, if there is one.
+  /// Returns the SHA-256 of the published wheel with this file name, or empty if the index has no
+  /// such wheel.
   public Optional<String> findPublishedSha256(WheelName name) {
     return index.listFiles(name.name()).stream()
         .filter(file -> file.filename().equals(name.fileName()))
@@ -179,14 +182,15 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .map(file -> file.sha256().orElseGet(() -> download(name.name(), file).hash()));
   }
 
-  /// The SHA-256 that a wheel on disk must have. Before its upload, that is its own.
+  /// Returns the SHA-256 that a local wheel must have: the hash of the published wheel with the
+  /// same name. For a release that is not uploaded yet, returns the local file's hash.
   public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
     return wheel.sdist().isPresent()
         ? Optional.of(wheel.digest().hash())
         : findPublishedSha256(wheel.name());
   }
 
-  /// Who published a wheel; empty if the index does not list it.
+  /// Returns the identity of the wheel's publisher, or empty if the index does not list the wheel.
   public Optional<WheelPublisherIdentity> findPublisher(WheelName name) {
     return index
         .findProject(name.name())
@@ -197,7 +201,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                 .map(file -> fetchPublisherIdentity(project, file)));
   }
 
-  /// The published wheel with the same name and bytes; empty where the index cannot say so much.
+  /// Returns the published wheel with the same file name and SHA-256 as `target`. Returns empty if
+  /// the index lists no such wheel or the lookup fails.
   public Optional<WheelToVerify.Published> findPublishedWheel(WheelToVerify target) {
     if (target instanceof WheelToVerify.Published published) {
       return Optional.of(published);
@@ -214,11 +219,12 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
           .map(wheel ->
               new WheelToVerify.Published(wheel.filename(), sha256, files.sdist().sha256()));
     } catch (AsamanException _) {
-      return Optional.empty(); // the rebuild meets the same, and reports it
+      return Optional.empty(); // The later rebuild hits the same error and reports it.
     }
   }
 
-  /// The hosted wheel of a file's name, if there is one, and the sdist of its release.
+  /// Looks up the published wheel with this file name, if there is one, and the sdist of its
+  /// release.
   private WheelAndSdist findByWheelName(WheelName name) {
     Release release = name.release();
     List<DistributionFile> wheels = listWheels(release);
@@ -239,7 +245,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     }
   }
 
-  /// The wheel and the sdist that a recipe names.
+  /// Returns the wheel and the sdist that a rebuild recipe names, after checking that the index
+  /// lists both.
   private WheelAndSdist findByRecipe(RebuildRecipe recipe) {
     List<DistributionFile> indexFiles = fetchProjectPage(ProjectName.of(recipe.name())).files();
     return new WheelAndSdist(
@@ -248,7 +255,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         false);
   }
 
-  /// Refuses a file that no index has: nothing shows that it is the project's.
+  /// Converts a file named in a rebuild recipe to a downloadable file. Throws unless the index
+  /// lists the same name and hash, because nothing else shows that the file belongs to the project.
   private static DistributionFile requireOnIndex(
       RebuildRecipe.PublishedFile file, List<DistributionFile> indexFiles) {
     Hash hash = Hash.sha256(file.sha256());
@@ -290,7 +298,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return wheels;
   }
 
-  /// Empty for what is no wheel.
+  /// Parses the file's name as a wheel name. Returns empty if the name is not a valid wheel name.
   private static Optional<WheelName> parseWheelName(DistributionFile file) {
     return WheelName.tryParse(file.filename());
   }
@@ -301,7 +309,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .allMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"));
   }
 
-  /// The content of a hosted wheel, fetched once and checked against the index's hash.
+  /// Downloads a wheel unless it is cached, and checks it against the index's hash. Returns the
+  /// wheel's digest in the cache.
   public Digest download(ProjectName project, DistributionFile wheel) {
     return index.downloadPinned(project, wheel, store);
   }

@@ -24,13 +24,14 @@ import org.asaman.proof.model.ResultAndFindingFormatter;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Collects what an installer may take from the input files and a run does not verify.
+/// Collects the packages and files that an installer may install but that verification skipped,
+/// such as unselected dependency groups.
 public record SkippedRequirementCollector(
     List<InterpreterFilteredRequirements> inputs,
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher,
     ProgressListener listener) {
-  /// Refuses files that list nothing, as a failed export leaves them.
+  /// Throws if all inputs are empty requirements files, such as a failed `uv export` leaves behind.
   static void requireNonEmptyInputs(List<InterpreterFilteredRequirements> inputs) {
     if (areUnexpectedlyEmpty(inputs)) {
       throw AsamanException.badFile(
@@ -40,7 +41,9 @@ public record SkippedRequirementCollector(
     }
   }
 
-  /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
+  /// Returns true if every input is a requirements file that lists no packages. Lock files and
+  /// files with a resolver's header do not count, because they can validly describe a project
+  /// without dependencies.
   private static boolean areUnexpectedlyEmpty(List<InterpreterFilteredRequirements> inputs) {
     return !inputs.isEmpty()
         && inputs.stream()
@@ -51,7 +54,8 @@ public record SkippedRequirementCollector(
                         .noneMatch(RequirementsReader::isGeneratedByResolver));
   }
 
-  /// Unlike a lock, a requirements file need not list what these projects depend on.
+  /// Returns the user's own projects that the requirements files list, such as `-e .`. Unlike a
+  /// lock file, a requirements file may omit the dependencies of these projects.
   private List<String> listWorkspaceProjects() {
     return inputs.stream()
         .filter(input -> !DependencyFileReader.isLock(input.path()))
@@ -62,9 +66,10 @@ public record SkippedRequirementCollector(
         .toList();
   }
 
-  /// Also warns of skipped groups and of dependencies that are not listed.
+  /// Returns a report of everything that was not verified, and warns about skipped groups and
+  /// unlisted dependencies.
   ///
-  /// @param skippedFiles what was left out of the releases that were verified
+  /// @param skippedFiles the files that were skipped within the verified releases
   public VerificationCoverage reportCoverage(
       List<WheelVerificationResult> results, List<VerificationCoverage.SkippedItem> skippedFiles) {
     List<DistributionFileId> artifacts =

@@ -4,11 +4,12 @@ import java.util.List;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// What `asaman verify wheels` found in the output folders of synced projects.
+/// The results of inspecting the output directories of `asaman sync`, as `asaman verify wheels`
+/// does.
 ///
-/// @param wheels those that the policy still has to judge
-/// @param fileFailures a failing result for each generated file that is missing, outdated or not
-///   planned
+/// @param wheels the wheels that still have to be checked against the verification policy
+/// @param fileFailures a failed result for each generated file that is missing, outdated or
+///   unexpected
 public record SyncOutputCheckResults(
     List<SyncedWheelsToVerify> wheels,
     List<WheelVerificationResult> fileFailures,

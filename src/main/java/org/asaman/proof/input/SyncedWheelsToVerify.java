@@ -11,28 +11,31 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 
-/// The wheels that the plan of a synced project has for one input file.
+/// The locally built and the published wheels that `asaman sync` provides for one lock or
+/// requirements file.
 ///
-/// @param input names the indexes
+/// @param input the parsed file, which also names the package indexes to use
 public record SyncedWheelsToVerify(
     BuildRequest request,
     InterpreterFilteredRequirements input,
     List<LocallyBuiltWheel> builtWheels,
     List<OnlyBinaryWheel> publishedWheels) {
-  /// A wheel that the project builds.
+  /// A wheel that `asaman sync` builds from source.
   ///
-  /// @param rebuildResult how it compares with its rebuild; empty if none has run yet
-  /// @param hint what the user should do if somebody has changed the wheel
+  /// @param rebuildResult the result of comparing the wheel with a rebuild; empty if no rebuild has
+  ///   run yet
+  /// @param hint the advice to print if the wheel was modified
   public record LocallyBuiltWheel(
       WheelRebuildRequest rebuildRequest,
       Optional<WheelReproducibilityResult> rebuildResult,
       Hint hint) {}
 
-  /// A wheel that `only-binary` takes.
+  /// A published wheel that is used instead of a local build because of `only-binary`.
   ///
-  /// @param isNamedInSettings whether the settings name it, and not asaman's lock alone
-  /// @param canRebuild false if it is compiled for another processor than the builder's. Then only
-  ///   its files are compared
+  /// @param isNamedInSettings true if the project's settings ask for the published wheel, false if
+  ///   only asaman's lock file does
+  /// @param canRebuild false if the wheel is compiled for another CPU architecture; its files are
+  ///   then only compared with the sdist
   public record OnlyBinaryWheel(
       RequirementLine line,
       Path file,

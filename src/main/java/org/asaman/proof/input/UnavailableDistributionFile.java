@@ -14,11 +14,11 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// A file that an installer could take, and that asaman cannot: no configured index has it, or it
-/// is a wheel with an invalid name.
+/// A file that an installer could install but asaman cannot verify. Either no configured index has
+/// the file, or it is a wheel with an invalid name.
 ///
-/// @param filename empty for all the hashes of a release that come without a name
-/// @param origin the index that the lock names, unless it is a configured one
+/// @param filename empty if the lock file lists only hashes, without file names
+/// @param origin the index that the lock file names, if the user has not configured it
 public record UnavailableDistributionFile(
     String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
   static boolean isValidName(String filename) {
@@ -51,7 +51,8 @@ public record UnavailableDistributionFile(
             List.of()));
   }
 
-  /// What is missing, and what to do.
+  /// Returns a message that explains why the file cannot be verified and, for a missing file, how
+  /// to add its index.
   public String describe() {
     if (!isValidName(filename)) {
       return filename + ": has an invalid name, but some installers take it";

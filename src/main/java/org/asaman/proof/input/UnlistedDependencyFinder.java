@@ -22,16 +22,19 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.model.DistributionFileId;
 
-/// Finds what wheels need and their requirements files do not list. pip installs it all the same.
+/// Finds dependencies that wheels declare but the requirements files do not list. pip would install
+/// these dependencies although they were not verified.
 public record UnlistedDependencyFinder(
     PublishedDistributionFetcher fetcher, Map<String, String> markers, ProgressListener listener) {
-  /// Most requirements have this form, and need no parsing.
+  /// Matches a requirement that applies only to an extra, such as `pytest; extra == "test"`. Most
+  /// requirements have this form, and can be skipped without parsing when no extra is requested.
   private static final Pattern EXTRA_ONLY_REQUIREMENT =
       Pattern.compile("[^;@]++; ?extra == ['\"][\\w.-]++['\"]");
 
   private record ProjectWithExtras(ProjectName name, Set<String> extras) {}
 
-  /// Each such project, with one that needs it.
+  /// Returns a map from each dependency that is missing from `lines` to one project that requires
+  /// it.
   SortedMap<ProjectName, ProjectName> find(
       List<RequirementLine> lines, List<DistributionFileId> artifacts) {
     Map<String, List<DistributionFileId>> artifactsByProject =
@@ -47,7 +50,8 @@ public record UnlistedDependencyFinder(
             queue.add(new ProjectWithExtras(name, line.target().extras()));
           });
     }
-    // With hashes, pip refuses what is not listed, and a cached run must need no index.
+    // Download no wheels if the requirements have hashes: pip then rejects unlisted dependencies
+    // itself, and a cached run must work offline.
     boolean mayDownload = lines.stream().allMatch(line -> line.hashes().isEmpty());
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName = new TreeMap<>();
     Set<ProjectWithExtras> seen = new HashSet<>(queue);
@@ -92,7 +96,8 @@ public record UnlistedDependencyFinder(
     }
   }
 
-  /// One requirement on each line. It is cached, so that later runs open no wheel.
+  /// Returns the wheel's `Requires-Dist` values, one per line, and caches them for later runs.
+  /// Returns an empty string if the wheel is not cached and `mayDownload` is false.
   private String readRequiresDist(DistributionFileId wheel, boolean mayDownload) {
     DiskCacheStore store = fetcher.store();
     Optional<String> cachedText = store.findText(cacheKey(wheel.sha256()));
@@ -113,7 +118,8 @@ public record UnlistedDependencyFinder(
     return Digest.ofUtf8("Requires-Dist of " + sha256);
   }
 
-  /// Keeps what a wheel requires, for those who have it open anyway.
+  /// Caches and returns a wheel's `Requires-Dist` values, one per line, so that later lookups need
+  /// not open the wheel.
   public static String cacheRequiresDist(
       DiskCacheStore store, String sha256, PackageMetadataHeaders metadata) {
     String text =

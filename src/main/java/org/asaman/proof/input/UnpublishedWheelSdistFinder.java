@@ -14,8 +14,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
-/// has that release.
+/// Pairs a wheel in a project's `dist` directory with the sdist next to it, if the release is not
+/// on the index yet.
 record UnpublishedWheelSdistFinder(PackageIndexClient index, DiskCacheStore store) {
   WheelToVerify.OnDisk attachLocalSdist(WheelToVerify.OnDisk wheel) {
     Release release = wheel.release();
@@ -35,7 +35,8 @@ record UnpublishedWheelSdistFinder(PackageIndexClient index, DiskCacheStore stor
         .orElse(wheel);
   }
 
-  /// Describes a file as an index would.
+  /// Adds a local file to the cache, and returns an index-style entry with its name, URL, hash and
+  /// size.
   static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
     Digest digest = store.putFile(file);
     store.indexBySha256(digest);

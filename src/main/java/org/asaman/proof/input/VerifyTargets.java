@@ -25,18 +25,19 @@ import org.asaman.proof.model.DistributionFileId;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// What the user asks to verify. [VerifyTargetsParser] creates it from the command line, and
-/// [VerifyTargetsResolver] returns a copy with the packages that the files list.
+/// The files, packages and environments that the user asked to verify. [VerifyTargetsParser]
+/// creates the targets from the command line, and [VerifyTargetsResolver] adds the packages that
+/// the files list.
 ///
-/// @param dependencyFiles locks and requirements files
+/// @param dependencyFiles the lock and requirements files
 /// @param pipedFiles the files whose content came from a pipe
-/// @param directories the folders that were searched for files or wheels
-/// @param unversionedProjects projects that were named without a version
-/// @param dependencies releases of an index
-/// @param wheelsAndRecipes wheel files and recipes
-/// @param wheelsWithRecords wheels with their build records
-/// @param unverifiableResults results for what no index publishes
-/// @param skippedPackages the user's own projects in virtual environments, and unchanged packages
+/// @param directories the directories that were searched for dependency files or wheels
+/// @param unversionedProjects the projects named without a version, whose newest release is
+///   verified
+/// @param dependencies the releases to look up on an index
+/// @param wheelsAndRecipes the wheel files and rebuild recipes
+/// @param unverifiableResults the results for packages that no index publishes
+/// @param skippedPackages unchanged packages, and the user's own projects in virtual environments
 public record VerifyTargets(
     List<Path> dependencyFiles,
     List<Path> pipedFiles,
@@ -51,13 +52,14 @@ public record VerifyTargets(
     Optional<BaselineRevision> baseline,
     ResolvedInputs resolvedInputs) {
 
-  /// What reading the lock and requirements files revealed.
+  /// The information gathered from reading the lock and requirements files.
   ///
-  /// @param otherPlatformReleases the releases that only other systems or Pythons install
-  /// @param noBinaryProjects the projects that the installer builds from source, because of
+  /// @param otherPlatformReleases the releases that only other platforms or Python versions install
+  /// @param noBinaryProjects the projects that the installer builds from source because of
   ///   `no-binary`
-  /// @param requirementsByFile the lines of each file, by project name
-  /// @param readFiles the absolute paths of all files that were read, with their includes
+  /// @param requirementsByFile the requirements of each file, grouped by project name
+  /// @param readFiles the absolute paths of all files that were read, including those pulled in
+  ///   with `-r` or `-c`
   public record ResolvedInputs(
       Set<Release> otherPlatformReleases,
       Set<ProjectName> noBinaryProjects,
@@ -95,14 +97,15 @@ public record VerifyTargets(
     skippedPackages = List.copyOf(skippedPackages);
   }
 
-  /// Whether any of it must be looked up in an index.
+  /// Returns true if any target must be looked up on a package index.
   public boolean needsIndex() {
     return !Stream.of(
             dependencyFiles, unversionedProjects, dependencies, wheelsAndRecipes, environments)
         .allMatch(List::isEmpty);
   }
 
-  /// Returns a copy that limits the files' dependencies to what is new.
+  /// Returns a copy that verifies only the dependencies that were added or changed since
+  /// `newBaseline`.
   public VerifyTargets withBaseline(BaselineRevision newBaseline) {
     return new VerifyTargets(
         dependencyFiles,
@@ -119,7 +122,8 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Returns a copy with one more wheel, which was found in a folder on this machine.
+  /// Returns a copy that also verifies the wheel at `path`, which was found by searching a local
+  /// directory.
   public VerifyTargets withWheel(Path path) {
     List<WheelToVerify> newWheelsAndRecipes = new ArrayList<>(wheelsAndRecipes);
     List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
@@ -158,10 +162,11 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Whether something that shares the settings, and that this run did not read, may install a
-  /// package. The targets must be resolved.
+  /// Returns a predicate that tests whether a package may be listed in one of the project's
+  /// dependency files that this run did not read. Call only on targets returned by
+  /// [VerifyTargetsResolver].
   ///
-  /// @param settingsLookupPath a path beside them
+  /// @param settingsLookupPath any path in the directory that holds the project's settings
   public Predicate<ProjectName> mayBeListedInUnreadFiles(Path settingsLookupPath) {
     if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;
@@ -185,7 +190,8 @@ public record VerifyTargets(
             .find();
   }
 
-  /// Whether one of the [#dependencyFiles] lists a release. The targets must be resolved.
+  /// Returns true if `file`, one of [#dependencyFiles], lists the release of `wheel`. Call only on
+  /// targets returned by [VerifyTargetsResolver].
   public boolean listsRelease(Path file, DistributionFileId wheel) {
     return Objects.requireNonNull(resolvedInputs.requirementsByFile().get(file))
         .getOrDefault(wheel.normalizedName(), List.of())
@@ -205,13 +211,15 @@ public record VerifyTargets(
     return resolvedInputs.baselineDiff();
   }
 
-  /// Whether a folder holds the user's own release. In a folder of downloads, a source distribution
-  /// must not vouch for the wheel beside it.
+  /// Returns true if the directory is named `dist`, and so is taken to hold the user's own release.
+  /// In other directories, an sdist may be a download and is not trusted as the source of the wheel
+  /// next to it.
   public static boolean isDistDirectory(Path directory) {
     return directory.toAbsolutePath().normalize().endsWith("dist");
   }
 
-  /// Whether a wheel is compared with the source distribution beside it.
+  /// Returns true if the wheel is a local file that is not published yet, and is therefore compared
+  /// with the sdist in its directory.
   public boolean isUnpublished(DistributionFileId wheel) {
     return wheelsAndRecipes.stream()
         .anyMatch(target ->
@@ -221,7 +229,8 @@ public record VerifyTargets(
                 && file.digest().hash().equals(wheel.sha256()));
   }
 
-  /// All wheels that asaman built.
+  /// Returns all wheels to verify that asaman built: the targets that have a build record, and the
+  /// wheels built by `asaman sync`.
   public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputCheckResults syncResults) {
     return Stream.concat(
             wheelsWithRecords.stream(),

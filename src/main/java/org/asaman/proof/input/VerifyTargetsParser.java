@@ -35,7 +35,8 @@ import org.asaman.proof.recipe.RebuildRecipe;
 
 /// Parses the arguments of `asaman verify` into [VerifyTargets], without contacting an index.
 public final class VerifyTargetsParser {
-  /// Valid project names that more likely mean a missing file or folder.
+  /// Matches arguments such as `requirements.txt` or `venv` that are valid project names, but more
+  /// likely name a missing file or directory.
   private static final Pattern PATH_LIKE_NAME =
       Pattern.compile(
           "(?i).*\\.(txt|in|lock|toml|json|gz|zip)|v?env|dist|wheels|wheelhouse|downloads|requirements");
@@ -55,16 +56,16 @@ public final class VerifyTargetsParser {
 
   private VerifyTargetsParser() {}
 
-  /// Parses the targets of a command line.
+  /// Parses the positional arguments of `asaman verify`.
   ///
-  /// @param stdin is read for the target `-`
+  /// @param stdin the stream to read if an argument is `-`
   public static VerifyTargets parse(List<String> arguments, InputStream stdin) {
     VerifyTargetsParser parser = new VerifyTargetsParser();
     arguments.stream().distinct().forEach(argument -> parser.addArgument(argument, stdin));
     return parser.build();
   }
 
-  /// Returns the lock or requirements files of a project as targets.
+  /// Returns the lock or requirements files of the project in `directory` as targets to verify.
   public static VerifyTargets parseProject(Path directory) {
     VerifyTargetsParser parser = new VerifyTargetsParser();
     parser.addProject(directory);
@@ -127,12 +128,14 @@ public final class VerifyTargetsParser {
                 release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
 
-  /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
-  /// has a requirements file too, which does not make it a project.
+  /// Returns the lock or requirements files to verify when the user names `directory`. Returns none
+  /// for a virtual environment or a directory of downloaded wheels, even if it contains a
+  /// requirements file.
   public static List<Path> findDependencyFiles(Path directory) {
     boolean isWorkingDirectory =
         directory.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
-    // Whoever built the wheels must not bring the files that judge them.
+    // Ignore lock files inside a build output directory, so that whoever built the wheels cannot
+    // choose what they are verified against.
     if (VirtualEnvironment.isEnvironment(directory)
         || (!isWorkingDirectory && ExpectedBuildInputsFinder.isOutputFolder(directory))) {
       return List.of();
@@ -154,7 +157,8 @@ public final class VerifyTargetsParser {
     return !ProjectDependencyFiles.glob(directory, "*.whl").isEmpty();
   }
 
-  /// Adds the lock or requirements files of a project.
+  /// Adds the lock or requirements files in `directory` to the targets, or throws a usage error if
+  /// there are none.
   private void addProject(Path directory) {
     List<Path> projectFiles = DependencyFileFinder.find(directory);
     if (projectFiles.isEmpty()) {
@@ -213,10 +217,11 @@ public final class VerifyTargetsParser {
     }
   }
 
-  /// Adds a local wheel to `wheelsWithRecords` if it has a build record, and otherwise to
+  /// Adds a local wheel to `wheelsWithRecords` if a build record lies next to it, and otherwise to
   /// `wheelsAndRecipes`.
   ///
-  /// @param isExplicitlyNamed whether the user named the wheel, and not its folder
+  /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
+  ///   directory
   static void addWheel(
       Path path,
       boolean isExplicitlyNamed,

@@ -32,7 +32,7 @@ import org.asaman.proof.model.DistributionFileId;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Builds a copy of [VerifyTargets] in which files and project names are resolved to releases.
+/// Expands the lock files and project names in [VerifyTargets] into the releases to verify.
 public final class VerifyTargetsResolver {
   private final VerifyTargets targets;
   private final List<DependencyToVerify> dependencies;
@@ -72,7 +72,8 @@ public final class VerifyTargetsResolver {
             otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, baselineDiff));
   }
 
-  /// Adds what the files list, and the newest release of each project that was named alone.
+  /// Adds the dependencies from the lock and requirements files, and the newest release of each
+  /// project that was named without a version.
   public void resolve(WheelBuildService.RebuildSession session, ProgressListener listener) {
     for (ProjectName name : targets.unversionedProjects()) {
       Release release = NewestReleaseFinder.find(name, session.index(), session.python());
@@ -101,7 +102,8 @@ public final class VerifyTargetsResolver {
     warnOfUnreadFiles(inputs, listener);
   }
 
-  /// A wheel is left out only if no target leads to it.
+  /// Collects the projects whose wheels need no verification because of `no-binary`. A project
+  /// qualifies only if no other file or argument allows its wheels.
   private void collectNoBinaryProjects(
       List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder rebuilder) {
     Set<ProjectName> projectsUsingWheels = new HashSet<>();
@@ -127,7 +129,8 @@ public final class VerifyTargetsResolver {
     noBinaryProjects.removeAll(projectsUsingWheels);
   }
 
-  /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
+  /// Returns true if the file uses `--only-binary` or `:none:`. pip merges the options of all its
+  /// input files, so these options can cancel another file's `--no-binary`.
   private static boolean mayOverrideNoBinary(InterpreterFilteredRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
@@ -135,7 +138,8 @@ public final class VerifyTargetsResolver {
             optionUse.option() == PipOption.ONLY_BINARY || optionUse.value().contains(":none:"));
   }
 
-  /// Adds the packages whose markers do not hold here.
+  /// Adds the dependencies whose environment markers select only other platforms or Python
+  /// versions.
   public void addOtherPlatforms(
       List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {
     Set<Release> currentPlatformReleases =
@@ -149,7 +153,8 @@ public final class VerifyTargetsResolver {
         .forEach(otherPlatformReleases::add);
   }
 
-  /// Removes what the baseline already had. Call it after [#resolve].
+  /// Removes the dependencies that have not changed since the `--since` baseline, and lists them as
+  /// skipped. Must be called after [#resolve].
   public void skipUnchanged(
       WheelBuildService.RebuildSession session,
       GroupAndExtraSelection selection,
@@ -233,7 +238,8 @@ public final class VerifyTargetsResolver {
     }
   }
 
-  /// The result of an entry that is not one release of an index.
+  /// Returns the `unknown` result for a requirement that does not pin a release on an index, such
+  /// as a version range or a git URL.
   private static WheelVerificationResult toUnverifiableResult(RequirementTarget target) {
     DistributionFileId fallbackId = DistributionFileId.ofName(target.toString());
     return switch (target) {

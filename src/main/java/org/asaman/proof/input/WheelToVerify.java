@@ -13,17 +13,17 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// One wheel to verify.
+/// A wheel to verify, identified by an index entry, a local file or a rebuild recipe.
 public sealed interface WheelToVerify {
 
   Release release();
 
-  /// A wheel of an index.
+  /// A wheel that is published on a package index.
   ///
-  /// @param source the SHA-256 of the source distribution that it must come from; empty if there is
-  ///   none
-  /// @param earlierSdist without a source, the newest earlier version that had one
-  /// @param lockedTime the upload time in the lock, where the index states none
+  /// @param source the SHA-256 of the sdist that the wheel must be built from; empty if the release
+  ///   has no sdist
+  /// @param earlierSdist if the release has no sdist, the newest earlier version that has one
+  /// @param lockedTime the upload time from the lock file; present only if the index reports none
   record Published(
       String filename,
       String sha256,
@@ -45,9 +45,9 @@ public sealed interface WheelToVerify {
     }
   }
 
-  /// A wheel on this machine, which may be the published one or not.
+  /// A local wheel file, which may differ from the published wheel of the same name.
   ///
-  /// @param sdist the source distribution beside it, for a release that is not published yet
+  /// @param sdist the sdist in the same directory; present only if the release is not published yet
   record OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist)
       implements WheelToVerify {
     public OnDisk(Path path, WheelName name) {
@@ -70,9 +70,9 @@ public sealed interface WheelToVerify {
     }
   }
 
-  /// Whatever a recipe says, and nothing else.
+  /// A wheel to rebuild exactly as a saved [RebuildRecipe] describes.
   ///
-  /// @param file of the recipe, for messages
+  /// @param file the path of the recipe file, used in messages
   record ByRecipe(Path file, RebuildRecipe recipe) implements WheelToVerify {
     @Override
     public Release release() {

@@ -6,22 +6,24 @@ import java.util.stream.Collectors;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The libraries that auditwheel added to a wheel, as one module reaches them. They are not proven:
-/// the caller must report each.
+/// The shared libraries that auditwheel bundled into a wheel for an extension module to load. Their
+/// code is not verified, so the caller must report each library.
 ///
-/// auditwheel has patchelf rename them in the module and add their folder to its search path. The
-/// proof repeats both on what it has read of the rebuilt module.
+/// auditwheel renames the libraries and adds their directory to the module's RPATH. The comparison
+/// with the rebuilt module allows for both changes.
 ///
-/// @param searchPathEntry as the module's search path names it, such as `$ORIGIN/../demo.libs`
-/// @param fileNames of the files in it
+/// @param searchPathEntry the libraries' directory as the module's RPATH names it, such as
+///   `$ORIGIN/../demo.libs`
+/// @param fileNames the names of the files in that directory
 public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fileNames) {
   public static final AuditwheelBundledLibraries NONE =
       new AuditwheelBundledLibraries("", Set.of());
 
-  /// auditwheel puts all libraries into one folder at the top of the wheel. If that has any other
-  /// file, there is no bundle: the module could load a file that no finding names.
+  /// Describes the bundled libraries relative to the module at `modulePath`. auditwheel puts all
+  /// libraries into one top-level directory. Returns [#NONE] if that directory also holds other
+  /// files, because the module could then load an unreported file.
   ///
-  /// @param installedPaths the paths of all files of the wheel, as they are installed
+  /// @param installedPaths the paths of all the wheel's files after installation
   public static AuditwheelBundledLibraries of(
       String modulePath, List<String> libraryPaths, List<String> installedPaths) {
     if (libraryPaths.isEmpty()) {
@@ -43,8 +45,8 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
     return fileNames.isEmpty();
   }
 
-  /// Whether the published file's name means the library that the rebuilt file needs. The rebuild
-  /// links to this machine's copy, which can have another version.
+  /// Returns true if `publishedName` is auditwheel's renamed copy of the library `rebuiltName`.
+  /// Ignores version suffixes, because the rebuild links to this machine's version of the library.
   boolean isBundledCopy(String rebuiltName, String publishedName) {
     return fileNames.contains(publishedName)
         && baseLibraryName(rebuiltName).equals(baseLibraryName(publishedName));

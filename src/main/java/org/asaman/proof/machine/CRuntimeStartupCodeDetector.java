@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 
-/// Recognises the start-up code of glibc and GCC by its bytes and by where its references lead. All
-/// forms of a role do the same. Code in any other form is compared like every function.
+/// Recognizes the startup and shutdown code that glibc and GCC link into a shared library, by its
+/// bytes and by the addresses it refers to. The known variants of a routine count as equivalent.
+/// Unrecognized code is compared like any other function.
 final class CRuntimeStartupCodeDetector {
   enum StartupRole {
     INIT,
@@ -31,7 +32,9 @@ final class CRuntimeStartupCodeDetector {
       new MachineCodeBytePattern(
           "f30f1efa? e9 @clones", "f30f1efa? eb @clones/1", "554889e55de9 @clones");
 
-  // The table of clones starts where it ends, so these two functions return at once.
+  // GCC's `register_tm_clones` and `deregister_tm_clones` load the start and the end of a table.
+  // The patterns require both addresses to be equal, so the table is empty and the functions do
+  // nothing.
   private static final String LOAD_CLONE_TABLE_BOUNDS = "488d3d @table 488d35 @table ";
   private static final MachineCodeBytePattern REGISTER_TM_CLONES_PATTERN =
       new MachineCodeBytePattern(
@@ -54,7 +57,8 @@ final class CRuntimeStartupCodeDetector {
 
   private static MachineCodeBytePattern buildDestructorPattern() {
     List<String> variants = new ArrayList<>();
-    // The handle points to itself, so loading it and taking its address are the same.
+    // `__dso_handle` points to itself, so loading its value (`mov`) and taking its address (`lea`)
+    // are equivalent.
     for (String handleOpcode : List.of("488b3d", "488d3d")) {
       for (String call :
           List.of(
@@ -118,7 +122,8 @@ final class CRuntimeStartupCodeDetector {
             DEREGISTER_TM_CLONES_PATTERN, match, "_ITM_deregisterTMCloneTable")) {
       return;
     }
-    // In these instructions one more byte follows the address.
+    // Add 1 because a RIP-relative address counts from the end of the instruction, and these
+    // instructions end with a one-byte immediate.
     long completedFlagAddress = match.get("flag") + 1;
     long gotSlot = match.get("slot") + 1;
     long dsoHandleAddress = match.get("handle");

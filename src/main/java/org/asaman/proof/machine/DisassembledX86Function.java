@@ -16,7 +16,8 @@ import org.asaman.proof.function.X86FunctionProofFailedException;
 import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
-/// A function of either file, in all its parts, as the proof of functions reads it.
+/// Implements [X86Function] by disassembling a function of the rebuilt or the published ELF file.
+/// Includes the parts that the compiler moved out of line, such as `foo.cold`.
 final class DisassembledX86Function implements X86Function {
   private final Map<Long, Instruction> instructions = new HashMap<>();
   private final Map<Long, Reference> references = new HashMap<>();
@@ -41,7 +42,8 @@ final class DisassembledX86Function implements X86Function {
               image, frame.start(), frame.size(), DecoderOptions.AMD);
       while (decoder.getIP() < frame.start() + frame.size()) {
         Instruction instruction = decoder.decode();
-        // AMD's processors read some prefixes otherwise than Intel's.
+        // AMD and Intel processors interpret some prefixes differently, so reject an instruction
+        // unless both decode it identically.
         if (instruction.isInvalid()
             || !instruction.equalsAllBits(amdDecoder.decode())
             || (instruction.getMnemonic() == Mnemonic.PAUSE && instruction.getLength() != 2)

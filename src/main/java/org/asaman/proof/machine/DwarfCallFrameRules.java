@@ -19,14 +19,16 @@ import org.asaman.proof.function.X86Function;
 import org.asaman.proof.function.X86FunctionProofFailedException;
 import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
-/// What the unwinder does at each address of a function: its call frame rules, and its exception
-/// handlers.
+/// Parses a function's DWARF call frame information and exception table, which describe how to
+/// unwind the stack at each of its addresses.
 final class DwarfCallFrameRules {
-  /// DWARF's numbers of rbx, rbp and r12 to r15, and the processor's.
+  /// Maps the DWARF number of each callee-saved register (rbx, rbp, r12 to r15) to its number in
+  /// the x86 instruction encoding.
   private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
       Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
 
-  /// The usual factors, and the rules at a function's entry. More rules may follow.
+  /// Matches a DWARF Common Information Entry (CIE) with the standard x86-64 alignment factors and
+  /// initial unwind rules. Group 1 captures any further rules.
   private static final Pattern STANDARD_CIE_PATTERN =
       Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
 
@@ -42,10 +44,12 @@ final class DwarfCallFrameRules {
   private final UnwindEntry frame;
   private final String exceptionTableName;
 
-  /// Reads the rules.
+  /// Parses the unwind rules and exception handlers of `frame`.
   ///
-  /// @param exceptionTableName names the function's table of handlers, the same on both sides
-  /// @throws NotSame for rules that compilers do not write for plain functions, such as expressions
+  /// @param exceptionTableName identifies the function's exception table; must be equal for the
+  ///   rebuilt and the published function
+  /// @throws X86FunctionProofFailedException for rules that ordinary functions do not use, such as
+  ///   DWARF expressions
   DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry frame, String exceptionTableName) {
     this.frame = frame;
     this.exceptionTableName = exceptionTableName;
@@ -88,7 +92,8 @@ final class DwarfCallFrameRules {
         case 4 -> address += Integer.toUnsignedLong(program.getInt());
         case 0x80 -> row.put(requireCalleeSaved(inlineOperand), readUleb128(program));
         case 0xc0 -> {
-          // Unwinders disagree on whether the first rule then holds again.
+          // Reject DW_CFA_restore for a register that has an initial rule, because unwinders
+          // disagree on whether that rule is restored.
           if (initialRules.containsKey(inlineOperand)) {
             throw unsupportedRulesError();
           }
@@ -96,7 +101,7 @@ final class DwarfCallFrameRules {
         }
         case 0x0a -> savedRows.push(new TreeMap<>(row));
         case 0x0b -> {
-          Long argsSize = row.get(ARGS_SIZE_KEY); // not part of what is remembered
+          Long argsSize = row.get(ARGS_SIZE_KEY); // DW_CFA_restore_state keeps the argument size.
           row = savedRows.pop();
           row.compute(ARGS_SIZE_KEY, (_, _) -> argsSize);
         }
@@ -120,7 +125,8 @@ final class DwarfCallFrameRules {
     return register;
   }
 
-  /// The table of call sites in GCC's language-specific data. The rest of it is compared as data.
+  /// Parses the call sites in a function's exception table (`.gcc_except_table`). The rest of that
+  /// table is compared separately, as ordinary data.
   private void readCallSites(ByteBuffer exceptionTable) {
     if (exceptionTable.get() != -1
         || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
@@ -158,7 +164,10 @@ final class DwarfCallFrameRules {
     return new X86FunctionProofFailedException("unknown unwind rules");
   }
 
-  /// @param isCall only a call throws, so only there do handlers count
+  /// Returns the stack unwinding information that applies at `address`.
+  ///
+  /// @param isCall true to include the exception handler, which matters only at calls because no
+  ///   other instruction throws
   X86Function.UnwindInfo unwindInfoAt(long address, boolean isCall) {
     SortedMap<Long, Long> row =
         Objects.requireNonNull(rulesByAddress.floorEntry(address)).getValue();
@@ -177,7 +186,8 @@ final class DwarfCallFrameRules {
         Optional.ofNullable(callSitesByStart.floorEntry(address))
             .map(Map.Entry::getValue)
             .filter(callSite -> address < callSite.end);
-    // An action is a place in the function's own table, so the table is part of it.
+    // A call site's action is an offset into the function's exception table, so include the table's
+    // name to identify the action.
     return new X86Function.UnwindInfo(
         row
             + site.map(callSite ->

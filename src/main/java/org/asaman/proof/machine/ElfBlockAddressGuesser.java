@@ -14,7 +14,8 @@ import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfMemoryImage.Segment;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
-/// Guesses where the blocks are in the published file. A wrong guess can only fail the proof.
+/// Guesses where each function and data section of the rebuilt ELF file lies in the published file.
+/// The guesses are verified later, so a wrong guess cannot make different files pass as equivalent.
 final class ElfBlockAddressGuesser {
   private static final int MAX_CANDIDATES = 200;
   private static final Pattern RUSTC_HASH_PATTERN =
@@ -25,7 +26,7 @@ final class ElfBlockAddressGuesser {
   private final ElfMemoryImage rebuiltImage;
   private final Map<Block, Map<Long, Integer>> shiftVotesByBlock = new HashMap<>();
 
-  /// The probable sizes of the published functions, by address.
+  /// The unverified size in bytes of each function in the published file, keyed by start address.
   final NavigableMap<Long, Long> publishedFunctionSizes = new TreeMap<>();
 
   ElfBlockAddressGuesser(
@@ -120,7 +121,8 @@ final class ElfBlockAddressGuesser {
     }
   }
 
-  /// With as many functions in both files, those that are left lie in the same order.
+  /// Pairs the rebuilt and the published functions in address order, if both files have the same
+  /// number of functions. Keeps the pairing only if at least half of the pairs have matching bytes.
   private void locateByUnwindEntries(List<RebuiltX86FunctionLayout> functions) {
     List<Long> publishedStarts =
         publishedFunctionSizes.keySet().stream()
@@ -140,7 +142,7 @@ final class ElfBlockAddressGuesser {
     }
   }
 
-  /// A name without the hashes that rustc adds.
+  /// Returns a symbol name without the hash suffixes that rustc and LLVM add.
   static String stripRustcHashes(String name) {
     return RUSTC_HASH_PATTERN.matcher(name).replaceAll("");
   }
@@ -178,7 +180,8 @@ final class ElfBlockAddressGuesser {
             .forEach(address -> voteFromPointers(address, address + shift));
       }
     }
-    // Nothing refers to what is left. It probably follows the block before it.
+    // No reference leads to the remaining data sections. Assume that each moved by the same
+    // distance as the section before it.
     long shift = 0;
     for (Block block : addressMap.rebuiltBlocks.dataBlocks.values()) {
       if (!addressMap.addressShifts.containsKey(block)

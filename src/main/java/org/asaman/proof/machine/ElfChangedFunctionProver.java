@@ -23,21 +23,26 @@ import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Proves the functions whose instructions differ, each together with its rarely run part, which
-/// GCC puts elsewhere.
+/// Tries to prove that functions behave the same although their instructions differ between the
+/// rebuilt and the published ELF file. Each proof includes the function's rarely run `.cold` part,
+/// which GCC moves out of line.
 ///
-/// Such a function corresponds only at its start and in its own tables of jumps. Any other
-/// reference into it fails.
+/// Such a function may be entered only at its start or through its own jump tables. Any other
+/// reference into its body fails the comparison.
 final class ElfChangedFunctionProver {
-  /// With more, the two files come from other compilers, and no proof is near.
+  /// The number of failed function proofs after which the remaining functions are skipped. So many
+  /// failures suggest that the files come from different compilers.
   private static final int MAX_FAILED_PROOFS = 200;
 
   private static final int MAX_FUNCTION_BYTES = 1 << 20;
 
-  /// The published function may be twice as large, and this much more. That bounds the work.
+  /// A published function may be at most twice the size of the rebuilt function plus this many
+  /// bytes. The limit bounds the time that a proof takes.
   private static final int SIZE_SLACK_BYTES = 256;
 
-  /// Rust has no fixed calling convention, and the same release of it gives the same instructions.
+  /// Matches mangled Rust symbol names. Rust functions with changed instructions are not analyzed:
+  /// Rust has no stable calling convention, and the same rustc version emits the same instructions
+  /// anyway.
   private static final Pattern RUST_SYMBOL_PATTERN =
       Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
 
@@ -82,7 +87,8 @@ final class ElfChangedFunctionProver {
     }
   }
 
-  /// Notes in the correspondence each of these functions that does the same in both files.
+  /// Tries to prove each of `changedFunctions` equivalent to its published version, and records the
+  /// successes in `addressMap`.
   static void proveAll(
       PublishedToRebuiltAddressMap addressMap, List<RebuiltX86FunctionLayout> changedFunctions) {
     if (changedFunctions.isEmpty()
@@ -107,8 +113,9 @@ final class ElfChangedFunctionProver {
     }
   }
 
-  /// Each function needs a symbol of its own, or it seems to use the registers of its neighbours.
-  /// For some instructions, the decoder lists too few registers.
+  /// Returns true if the register usage of the rebuilt functions can be determined reliably.
+  /// Returns false for Rust code, for a function without a symbol (which would be merged with its
+  /// neighbours), and for instructions whose registers the decoder reports incompletely.
   private static boolean canInferRegisterUsage(PublishedToRebuiltAddressMap addressMap) {
     Set<Long> symbolAddresses =
         addressMap.rebuiltBlocks.sections.symbols().stream()
@@ -202,7 +209,8 @@ final class ElfChangedFunctionProver {
             .isMapped(publishedFrame.start(), publishedFrame.size(), ElfMemoryImage.EXECUTE);
   }
 
-  /// What the rebuilt function refers to that means the same as a published address.
+  /// Returns the target in `references` that corresponds to `publishedAddress`, or null if the
+  /// rebuilt function refers to no such target.
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
       Map<X86Function.ExternalTarget, Reference> references, long publishedAddress) {
     return references.entrySet().stream()
@@ -229,8 +237,8 @@ final class ElfChangedFunctionProver {
     jumpTables.forEach((start, entries) -> requireKnownTableEnd(start + 4L * entries.size()));
   }
 
-  /// A table was taken to end where code refers to. If more distances follow, they must be another
-  /// switch's.
+  /// Throws if a jump table may continue past its assumed `end`, which is the next address that
+  /// code refers to. Any entries that follow must belong to another known `switch`.
   private void requireKnownTableEnd(long end) {
     if (addressMap.rebuiltBlocks.holdsRelativeOffset(end)
         && Objects.equals(
@@ -251,8 +259,9 @@ final class ElfChangedFunctionProver {
         reference.target(), block == null ? 0 : block.start(), isConstant);
   }
 
-  /// A reference to code must be to the start of a function, which is all that corresponds in one
-  /// that was rewritten too.
+  /// Returns `target`, or throws if it is null or points into the middle of a function. If the
+  /// other function's instructions changed too, only its start address has a counterpart in the
+  /// published file.
   private X86Function.ExternalTarget requireValidTarget(
       X86Function.@Nullable ExternalTarget target, Block entryBlock) {
     Block targetFunction =

@@ -9,7 +9,8 @@ import java.util.List;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 
-/// Compares sections of data, with their pointers and jump tables.
+/// Compares a data section of the rebuilt ELF file with the published file. Pointers and jump table
+/// entries must lead to corresponding targets, and all other bytes must be equal.
 final class ElfDataSectionComparer {
   private final PublishedToRebuiltAddressMap addressMap;
   private final ElfMemoryImage publishedImage;
@@ -24,7 +25,8 @@ final class ElfDataSectionComparer {
   void checkSection(Block block) {
     Long shift = addressMap.addressShifts.get(block);
     if (shift == null) {
-      // Every reference to a block without a place fails.
+      // An all-zero section need not be located in the published file. Any reference to it fails
+      // its own check.
       require(addressMap.rebuiltBlocks.isAllZeros(block.start(), block.end()), DATA, block.name());
       return;
     }
@@ -70,9 +72,13 @@ final class ElfDataSectionComparer {
     publishedImage.markAccounted(publishedStart, block.size());
   }
 
-  /// An entry of a jump table counts from the start of the table, which code refers to. But code
-  /// also refers into a table, as in `array - 1` for the array behind it. Unless a switch starts
-  /// there, an entry must therefore hold for the earlier starts too.
+  /// Checks that the section's 32-bit relative offsets, such as jump table entries, lead to
+  /// corresponding targets in both files. Marks their bytes in `addressBytes`.
+  ///
+  /// Entries are relative to the table's start, which is inferred from the addresses that code
+  /// refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So
+  /// unless a known `switch` confirms the start, each entry is also checked against the earlier
+  /// possible starts.
   private void checkRelativeOffsets(Block block, long shift, BitSet addressBytes) {
     long tableStart = -1;
     long previousEntryAddress = -1;

@@ -20,9 +20,11 @@ import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
-/// Compares what the files ask of the loader and the unwinder.
+/// Compares the dynamic sections, dynamic symbols and unwind tables of the published and the
+/// rebuilt ELF file.
 final class ElfDynamicLinkingComparer {
-  /// Linkers differ in which parts of glibc they name. Each import keeps its version.
+  /// The libraries that make up glibc. The two files may list different ones in DT_NEEDED, because
+  /// linkers differ in this. The version of each imported symbol must still match.
   private static final Set<String> GLIBC_LIBRARIES =
       Set.of(
           "libc.so.6",
@@ -80,8 +82,8 @@ final class ElfDynamicLinkingComparer {
         LINKING,
         "DT_SONAME");
     checkSearchPaths(publishedSection, rebuiltSection, bundledLibraries);
-    // patchelf leaves the old address of the dynamic section, the old names and the old search
-    // path.
+    // When auditwheel bundles libraries, patchelf leaves stale data behind: the old address of the
+    // dynamic section, the old library names and the old search path.
     ElfMemoryImage image = addressMap.publishedLibrary.image();
     if (publishedSection.has(ElfDynamicSection.Tag.PLTGOT)) {
       long address = image.readUnsigned(publishedSection.get(ElfDynamicSection.Tag.PLTGOT), 8);
@@ -103,8 +105,8 @@ final class ElfDynamicLinkingComparer {
       AuditwheelBundledLibraries bundledLibraries) {
     List<String> rebuiltLibraries = listNonGlibcLibraries(rebuiltSection);
     List<String> publishedLibraries = listNonGlibcLibraries(publishedSection);
-    // On a search path, any file can have the name of a part of glibc. In the bundle, such a file
-    // is a finding.
+    // A directory on the RPATH could hold a malicious file named like a glibc library. auditwheel's
+    // directory is exempt, because every file in it is reported.
     boolean searchesOtherDirectories =
         Stream.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH)
             .flatMap(tag -> readSearchPath(publishedSection, tag).stream())
@@ -127,7 +129,9 @@ final class ElfDynamicLinkingComparer {
         "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
   }
 
-  /// The parts of glibc, by position, that could hide a function of the project's libraries.
+  /// Returns the glibc libraries that DT_NEEDED lists before one of the project's libraries, keyed
+  /// by their distance from the last such library. The order matters because an earlier library's
+  /// symbols take precedence.
   private static Map<Integer, String> findShadowingGlibcLibraries(
       ElfDynamicSection dynamicSection) {
     List<String> precedingLibraries =
@@ -175,7 +179,8 @@ final class ElfDynamicLinkingComparer {
     }
   }
 
-  /// The rebuild's compiler and Python add their own folders.
+  /// Returns a library search path without its absolute directories, which the rebuild's compiler
+  /// and Python add for their own installations.
   private static List<String> dropAbsoluteDirectories(List<String> directories) {
     return directories.stream().filter(directory -> !directory.startsWith("/")).toList();
   }
@@ -209,7 +214,8 @@ final class ElfDynamicLinkingComparer {
                 UNSUPPORTED,
                 symbol.versionedName()));
     for (DynamicSymbol publishedSymbol : addressMap.publishedLibrary.symbols()) {
-      // Its resolver runs between relocations, whose order is not compared.
+      // Reject GNU indirect functions (IFUNC). Their resolvers run while relocations are applied,
+      // and the order of relocations is not compared.
       require(
           !publishedSymbol.isIndirectFunction(),
           UNSUPPORTED,
@@ -268,7 +274,8 @@ final class ElfDynamicLinkingComparer {
       UnwindEntry publishedFrame) {
     long lastByteOffset = Math.max(0, rebuiltFrame.size() - 1);
     Block function = addressMap.rebuiltBlocks.functions.get(rebuiltFrame.start());
-    // The proof of a rewritten function has compared the rules of these very frames.
+    // For a function with changed instructions, the equivalence proof has already compared the
+    // unwind rules, so only the start address is checked.
     boolean coversSameCode =
         (function != null && addressMap.rewrittenFunctionSizes.containsKey(function))
             ? Objects.equals(

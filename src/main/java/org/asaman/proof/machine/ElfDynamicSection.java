@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
-/// The dynamic section and its strings.
+/// The parsed dynamic section (`.dynamic`) of an ELF file, with its string table.
 final class ElfDynamicSection {
-  /// The entries that the proof understands.
+  /// The supported `DT_*` tags of the ELF dynamic section. A file with any other tag is rejected.
   enum Tag {
     NEEDED(1),
     PLTRELSZ(2),
@@ -139,7 +139,8 @@ final class ElfDynamicSection {
     return text;
   }
 
-  /// @param maxUnusedBytes how many bytes may be left over, where they cannot run
+  /// Throws if more than `maxUnusedBytes` bytes of the dynamic string table are unreferenced. No
+  /// unused bytes are allowed if the table is in executable memory, where they could hide code.
   void checkUnusedStringBytes(int maxUnusedBytes) {
     long unusedBytes = get(Tag.STRSZ) - usedStringBytes.cardinality();
     require(

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The imports and exports, with their versions.
+/// Reads the imported and exported symbols of an ELF file (`.dynsym`), with their versions.
 final class ElfDynamicSymbolReader {
-  /// @param attributes the type, binding and visibility
-  /// @param isInHashTable whether the hash table has it
+  /// A symbol that an ELF file imports or exports.
+  ///
+  /// @param attributes the symbol's type, binding and visibility (`st_info` and `st_other`)
+  /// @param isInHashTable true if the dynamic loader's hash table lists the symbol
   record DynamicSymbol(
       String name,
       String version,
@@ -23,7 +25,8 @@ final class ElfDynamicSymbolReader {
       long value,
       long size,
       boolean isInHashTable) {
-    /// Whether `dlsym` takes it for the file's own. It does so even for some imports.
+    /// Returns true if `dlsym` would resolve the symbol's name to this file. That can happen even
+    /// for an undefined symbol, such as one with a non-zero value.
     boolean isFoundByDlsym() {
       return isInHashTable && (value != 0 || isThreadLocal());
     }

@@ -13,18 +13,20 @@ import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Proves that a published x86-64 library is the rebuilt one at other addresses.
+/// Proves that a published x86-64 shared library is equivalent to a rebuilt one, although its code
+/// and data may lie at different addresses.
 ///
-/// The rebuilt file gives the structure: it must keep its symbols and be linked with
-/// `--emit-relocs`. Each step explains bytes of the published file, and only padding may be left.
-/// docs/machine-code.md says what this covers.
+/// The rebuilt file supplies the function boundaries, so it must keep its symbols and be linked
+/// with `--emit-relocs`. Each check accounts for some bytes of the published file, and only padding
+/// may remain. See docs/machine-code.md for what the proof covers.
 public final class ElfEquivalenceProver {
   private static final int MAX_DISASSEMBLY_DIFFS = 50;
   private static final int MAX_REPORTED_FUNCTION_NAMES = 10_000;
 
   private final PublishedToRebuiltAddressMap addressMap;
 
-  /// Empty unless the published file loads a library of its wheel.
+  /// The libraries that auditwheel bundled into the wheel; empty if the published file links to
+  /// none of them.
   private final AuditwheelBundledLibraries bundledLibraries;
 
   private final ElfMemoryImage publishedImage;
@@ -42,12 +44,14 @@ public final class ElfEquivalenceProver {
     rebuiltImage = addressMap.rebuiltLibrary.image();
   }
 
-  /// Compares two files. Bad input is a cause in the result, never an exception.
+  /// Compares a published ELF file with its rebuild. A malformed file is reported in the result and
+  /// never causes an exception.
   public static ElfEquivalenceResult compare(byte[] publishedBytes, byte[] rebuiltBytes) {
     return compare(publishedBytes, rebuiltBytes, AuditwheelBundledLibraries.NONE);
   }
 
-  /// The same for a published file that may load libraries of its wheel.
+  /// Compares a published ELF file with its rebuild, and allows the changes that auditwheel makes
+  /// to link the file to `bundledLibraries`.
   public static ElfEquivalenceResult compare(
       byte[] publishedBytes, byte[] rebuiltBytes, AuditwheelBundledLibraries bundledLibraries) {
     try {
@@ -71,7 +75,8 @@ public final class ElfEquivalenceProver {
 
   private ElfEquivalenceResult runAllChecks() {
     List<RebuiltX86FunctionLayout> functions = addressMap.functions;
-    // Without relocations there is no proof, but functions can still be counted and listed.
+    // The proof fails if the rebuilt file lacks link-time relocations. Continue anyway, so that the
+    // report can count and list the differing functions.
     runCheck(() ->
         require(
             !addressMap.rebuiltBlocks.linkTimeRelocations.isEmpty(),
@@ -122,7 +127,8 @@ public final class ElfEquivalenceProver {
             findPublishedOnlyFunctions(publishedSymbols));
   }
 
-  /// Where the segments of patchelf can begin: behind all code and data.
+  /// Returns the end address of the published file's code and data, after which patchelf may have
+  /// appended segments. Returns empty if no libraries are bundled.
   private OptionalLong findPatchelfRegionStart() {
     return bundledLibraries.isEmpty()
         ? OptionalLong.empty()
@@ -131,7 +137,8 @@ public final class ElfEquivalenceProver {
             .max();
   }
 
-  /// Goes on after a failure, to count the equal functions and to report the most telling cause.
+  /// Runs a check and catches its failure, so that later checks can still count the equal
+  /// functions. Of several failures, keeps the one with the highest-priority cause.
   private void runCheck(Runnable check) {
     try {
       check.run();
@@ -171,7 +178,8 @@ public final class ElfEquivalenceProver {
     boolean hasSameBytes = function.matchesBytesAt(rebuiltImage, publishedImage, publishedStart);
     Set<Integer> mismatchedOperands = new HashSet<>();
     if (hasSameBytes) {
-      // Data that differs has failed the proof already. Its users are not listed as well.
+      // Ignore references to differing data sections. Those sections already fail the proof, so the
+      // functions that use them need not be reported too.
       findMismatchedReferences(function, shift)
           .filter(reference ->
               !differingDataBlocks.contains(

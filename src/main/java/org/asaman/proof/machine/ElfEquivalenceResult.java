@@ -3,17 +3,20 @@ package org.asaman.proof.machine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the comparison of two ELF files found. Names and instructions are untrusted text.
+/// The result of comparing a published ELF file with its rebuild. Symbol names and disassembly come
+/// from the files and are untrusted.
 ///
-/// @param cause why there is no proof, or null if the files are equivalent
-/// @param location the function, section, symbol or field that the cause is about; may be empty
-/// @param unreadableSide the file that could not be read, or null if the cause is about both
-/// @param rewrittenFunctionCount those among the equal ones that do the same with other
-///   instructions
-/// @param totalFunctionCount the functions of the rebuilt file, without start-up code
-/// @param differingFunctions the first 50 functions that are not equal
-/// @param publishedOnlyFunctions up to 10,000 functions that only the published file has, as it
-///   names them
+/// @param cause the reason why the proof failed, or null if the files are equivalent
+/// @param location the function, section, symbol or field where the proof failed; may be empty
+/// @param unreadableSide the file that could not be parsed, or null if the failure concerns both
+///   files
+/// @param rewrittenFunctionCount how many of the equal functions have different instructions but
+///   the same behaviour
+/// @param totalFunctionCount the number of functions in the rebuilt file, excluding C runtime
+///   startup code
+/// @param differingFunctions the first 50 functions that differ
+/// @param publishedOnlyFunctions the symbol names of up to 10,000 functions that only the published
+///   file has
 public record ElfEquivalenceResult(
     @Nullable Cause cause,
     String location,
@@ -24,7 +27,8 @@ public record ElfEquivalenceResult(
     List<FunctionDiff> differingFunctions,
     List<String> publishedOnlyFunctions) {
 
-  /// Why two files were not proven equivalent.
+  /// The reason why two ELF files were not proven equivalent. If several apply, the one declared
+  /// first is reported.
   public enum Cause {
     NOT_X86_64,
     MALFORMED,
@@ -38,10 +42,12 @@ public record ElfEquivalenceResult(
     UNEXPLAINED_BYTES
   }
 
-  /// A function that differs, with up to 40 rows around its differences.
+  /// A function that differs between the published and the rebuilt file, with up to 40 rows of
+  /// side-by-side disassembly around the differences.
   public record FunctionDiff(String name, List<DisassemblyRow> rows) {}
 
-  /// Two instructions side by side. A side is empty if only the other file has the instruction.
+  /// One row of a side-by-side disassembly. `published` or `rebuilt` is an empty string if only the
+  /// other file has the instruction.
   public record DisassemblyRow(String published, String rebuilt, boolean equal) {}
 
   public boolean isProven() {

@@ -14,23 +14,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts the rebuilt file into blocks that may move: functions, and whole sections of data.
+/// Splits the rebuilt ELF file into blocks that may lie at other addresses in the published file. A
+/// block is one function or one whole data section.
 ///
-/// Data is never cut into objects. A pointer to the end of one object is also a pointer to the
-/// next, so moving them apart could change what the code does.
+/// Data sections are never split into variables. A pointer to the end of one variable also points
+/// to the next, so moving them apart could change the program's behaviour.
 final class ElfFunctionAndDataBlocks {
   record Block(String name, long start, long size, long alignment, boolean isCode) {
     long end() {
       return start + size;
     }
 
-    /// Whether it is the rarely run part of a function, which GCC puts elsewhere.
+    /// Returns true if this block is the rarely run part of a function, which GCC moves out of line
+    /// under a name such as `foo.cold`.
     boolean isCold() {
       return name.matches(".*\\.cold(\\.\\d+)?");
     }
   }
 
-  /// An address that the linker filled in.
+  /// A relocation that the linker has already applied, and that `--emit-relocs` kept in the file.
+  ///
+  /// @param isRelative true for a 32-bit relative offset, false for an absolute pointer
+  /// @param isDirect true unless the reference may go through the PLT or the GOT
   record LinkTimeRelocation(
       boolean isRelative, boolean isDirect, ElfSectionsAndSymbols.SymbolEntry target) {}
 
@@ -53,7 +58,8 @@ final class ElfFunctionAndDataBlocks {
   final NavigableMap<Long, Block> dataBlocks = new TreeMap<>();
   final NavigableMap<Long, LinkTimeRelocation> linkTimeRelocations = new TreeMap<>();
 
-  /// Data whose end has a symbol, such as `__stop_hooks`. The next section can start there too.
+  /// The data sections that have a symbol at their end, such as `__stop_hooks`, keyed by end
+  /// address. Such an address is ambiguous, because the next section can start there too.
   final Map<Long, Block> dataBlocksByEndSymbol = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
@@ -119,9 +125,11 @@ final class ElfFunctionAndDataBlocks {
       long symbolIndex = image.readAtOffset(entryOffset + 12, 4);
       require(symbolIndex < sections.symbols().size(), REBUILT_WITHOUT_STRUCTURE, "");
       switch (type) {
-        // Nothing, or an offset in thread-local storage, which must stay the same.
+        // Ignore R_X86_64_NONE and offsets into thread-local storage, whose bytes must be equal in
+        // both files.
         case 0, 17, 21 -> {}
-        // A pointer, or 32 bits relative to the place: direct, or through the PLT or the GOT.
+        // Record absolute pointers (type 1) and 32-bit relative offsets, which lead to the target
+        // directly (type 2) or through the PLT or the GOT.
         case 1, 2, 4, 9, 19, 20, 22, 41, 42 ->
             linkTimeRelocations.put(
                 image.readAtOffset(entryOffset, 8),
@@ -176,7 +184,8 @@ final class ElfFunctionAndDataBlocks {
   }
 
   private void addDataBlock(ElfSectionsAndSymbols.SectionHeader header, int sectionIndex) {
-    // Start-up code keeps its handle and its flag at the start of a section.
+    // Skip the C runtime's variables at the start of the section (`__dso_handle` and the
+    // `completed` flag), which were already checked.
     long start = image.accountedBytes.nextClearBit((int) header.start());
     if (library.startupCode().rolesByAddress.containsKey(header.start())) {
       long startupDataEnd = start;
@@ -216,12 +225,14 @@ final class ElfFunctionAndDataBlocks {
     return !library.relocations().overlaps(from, to - from);
   }
 
-  /// Whether the address is in the gap after the start-up code's data, which no block covers.
+  /// Returns true if the address is in the alignment padding between the C runtime's `__dso_handle`
+  /// and the section's next variable.
   boolean isStartupPadding(long address) {
     return containsAddress(startupPaddingAddresses, address);
   }
 
-  /// Whether the linker filled in a distance there.
+  /// Returns true if the linker wrote a 32-bit relative offset at `address`, as in a jump table
+  /// entry.
   boolean holdsRelativeOffset(long address) {
     LinkTimeRelocation relocation = linkTimeRelocations.get(address);
     return relocation != null && relocation.isRelative;
@@ -239,7 +250,8 @@ final class ElfFunctionAndDataBlocks {
     return address >= 0 && address < addresses.length() && addresses.get((int) address);
   }
 
-  /// The data that a link names. The address itself can lie outside, as in `array - 1`.
+  /// Returns the data section that holds the symbol of a direct relocation, or null. Uses the
+  /// symbol because the computed address can lie outside the section, as in `array - 1`.
   @Nullable Block findTargetDataBlock(@Nullable LinkTimeRelocation relocation) {
     return relocation == null
             || !relocation.isDirect
@@ -248,7 +260,8 @@ final class ElfFunctionAndDataBlocks {
         : dataBlocksBySectionIndex.get(relocation.target.sectionIndex());
   }
 
-  /// The block that holds the address or ends at it.
+  /// Returns the function or data section that contains `address` or ends exactly there, or null if
+  /// there is none.
   @Nullable Block blockAt(long address) {
     var entry = dataBlocks.floorEntry(address);
     if (entry == null

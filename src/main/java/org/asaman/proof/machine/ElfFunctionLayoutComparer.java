@@ -7,7 +7,9 @@ import java.util.Objects;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
-/// Checks that functions keep their order, alignment and distances, and what runs after each.
+/// Checks that the functions have the same order, alignment and spacing in the published and the
+/// rebuilt ELF file. Also checks that a function that runs past its end reaches the same code in
+/// both.
 final class ElfFunctionLayoutComparer {
   private static final int WIDE_ALIGNMENT_BYTES = 32;
 
@@ -38,7 +40,8 @@ final class ElfFunctionLayoutComparer {
                       ElfMemoryImage.EXECUTE),
           LINKING,
           location);
-      // Assembly can use the distance between neighbours as a plain number.
+      // Adjacent functions must normally keep their distance, because assembly code can use that
+      // distance as a constant.
       boolean isRealigned =
           hasWideAlignment
               && block.start() % WIDE_ALIGNMENT_BYTES == 0
@@ -65,7 +68,8 @@ final class ElfFunctionLayoutComparer {
       long shift,
       String location) {
     for (Reference reference : function.references()) {
-      // The assembler fills in the distance to a function of the same source file.
+      // A reference to a function in the same source file has no relocation, because the assembler
+      // resolves it. Its offset may still change if a function was resized.
       boolean mayTargetMovedFunction =
           !addressMap.rewrittenFunctionSizes.isEmpty()
               && addressMap.rebuiltBlocks.functions.containsKey(reference.target());
@@ -104,7 +108,8 @@ final class ElfFunctionLayoutComparer {
               addressMap.addressShifts.get(nextFunction), publishedNextAddress - rebuiltNextAddress)
           : addressMap.addressesCorrespond(0, rebuiltNextAddress, publishedNextAddress);
     }
-    // Start-up code may follow, in any form. A compiler ends with a call only if it never returns.
+    // After a final `call`, any variant of the C runtime's startup code may follow. A compiler ends
+    // a function with a call only if that call never returns.
     return isTrap(rebuiltImage, rebuiltNextAddress)
         ? isTrap(publishedImage, publishedNextAddress)
         : function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.CALLS;

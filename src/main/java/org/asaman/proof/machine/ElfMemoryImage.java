@@ -12,7 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An ELF file as the loader maps it, with an account of the bytes that the proof has explained.
+/// An ELF file as the dynamic loader maps it into memory. Also tracks which bytes the comparison
+/// has accounted for, so that hidden content can be detected.
 final class ElfMemoryImage {
   static final int PT_LOAD = 1;
   static final int PT_DYNAMIC = 2;
@@ -109,7 +110,8 @@ final class ElfMemoryImage {
         "repeated program header");
     segments.add(segment);
     if (segment.type == PT_LOAD) {
-      // A segment that shares a page with an earlier one would replace its bytes.
+      // Load segments must not share a memory page, because mapping the later segment would replace
+      // bytes of the earlier one.
       require(
           segment.fileOffset + segment.fileSize <= fileBytes.length
               && segment.alignment >= PAGE_BYTES
@@ -168,7 +170,8 @@ final class ElfMemoryImage {
     return segment != null && (segment.flags & permission) != 0;
   }
 
-  /// Whether the byte can still be written when the loader is done.
+  /// Returns true if the byte at `address` is still writable after loading, when the PT_GNU_RELRO
+  /// range has become read-only.
   boolean staysWritable(long address) {
     Segment relro = findSegment(PT_GNU_RELRO);
     return isMapped(address, 1, WRITE)
@@ -177,7 +180,8 @@ final class ElfMemoryImage {
             || address >= (relro.end() & -PAGE_BYTES));
   }
 
-  /// Where these bytes are in the file.
+  /// Converts a memory address to a file offset. Throws unless all `length` bytes are stored in the
+  /// file.
   int toFileOffset(long address, long length) {
     Segment segment = requireLoadSegment(address, length);
     require(
@@ -187,7 +191,7 @@ final class ElfMemoryImage {
     return (int) (address - segment.start + segment.fileOffset);
   }
 
-  /// An unsigned number at an offset of the file.
+  /// Reads an unsigned little-endian integer at a file offset.
   long readAtOffset(long fileOffset, int widthBytes) {
     require(
         fileOffset >= 0 && fileOffset <= fileBytes.length - widthBytes,
@@ -200,7 +204,8 @@ final class ElfMemoryImage {
     return value;
   }
 
-  /// The string at an offset of the file. Overlapping strings cannot multiply the memory in use.
+  /// Reads the NUL-terminated string at a file offset. The total length of all strings read is
+  /// limited, so that a file with overlapping strings cannot exhaust memory.
   String readStringAtOffset(long fileOffset) {
     int length = 0;
     while (readAtOffset(fileOffset + length, 1) != 0) {
@@ -210,7 +215,7 @@ final class ElfMemoryImage {
     return new String(fileBytes, (int) fileOffset, length, ISO_8859_1);
   }
 
-  /// An unsigned number at an address, before relocation.
+  /// Reads an unsigned little-endian integer at a memory address, without applying relocations.
   long readUnsigned(long address, int widthBytes) {
     Segment segment = requireLoadSegment(address, widthBytes);
     int bytesInFile = Math.clamp(segment.start + segment.fileSize - address, 0, widthBytes);
@@ -228,7 +233,8 @@ final class ElfMemoryImage {
     return HexFormat.of().formatHex(fileBytes, startOffset, startOffset + (int) length);
   }
 
-  /// Records that the bytes have one meaning. No byte may have two.
+  /// Marks an address range as belonging to a known function, table or data section. Throws if any
+  /// byte is already marked, because no byte may serve two purposes.
   void markAccounted(long address, long length) {
     var _ = requireLoadSegment(address, length);
     if (!accountedBytes.get((int) address, (int) (address + length)).isEmpty()) {
@@ -238,7 +244,7 @@ final class ElfMemoryImage {
     accountedBytes.set((int) address, (int) (address + length));
   }
 
-  /// Ends the step with a cause that is about this file.
+  /// Throws an [ElfProofFailedException] that is attributed to this file if `condition` is false.
   void require(boolean condition, ElfEquivalenceResult.Cause reason, String location) {
     if (!condition) {
       throw new ElfProofFailedException(reason, location, side);

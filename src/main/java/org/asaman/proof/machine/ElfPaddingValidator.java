@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
-/// Checks that the bytes which nothing explains are only padding.
+/// Checks that the bytes of an ELF file that belong to no known function, table or data section are
+/// only padding.
 final class ElfPaddingValidator {
   private static final List<byte[]> NOP_ENCODINGS =
       Arrays.stream(
@@ -20,7 +21,8 @@ final class ElfPaddingValidator {
 
   private ElfPaddingValidator() {}
 
-  /// The length of the usual no-operation instruction here, or 0.
+  /// Returns the length in bytes of the standard NOP instruction at `address`, or 0 if there is
+  /// none.
   static int nopLengthAt(ElfMemoryImage image, long address, long end) {
     long position = address;
     while (position < end && position < address + 6 && image.readUnsigned(position, 1) == 0x66) {
@@ -42,13 +44,15 @@ final class ElfPaddingValidator {
     return 0;
   }
 
-  /// The length of one piece of padding between functions, or 0.
+  /// Returns the length of the zero byte, `int3` or NOP instruction at `address`, or 0 if no such
+  /// padding is there.
   static int paddingLengthAt(ElfMemoryImage image, long address, long end) {
     long firstByte = image.readUnsigned(address, 1);
     return firstByte == 0 || firstByte == 0xcc ? 1 : nopLengthAt(image, address, end);
   }
 
-  /// The first address that is not padding between functions, or `end`.
+  /// Returns the first address at or after `address` that does not hold padding, or `end` if the
+  /// whole range is padding.
   static long skipPadding(ElfMemoryImage image, long address, long end) {
     long position = address;
     while (position < end) {
@@ -72,7 +76,8 @@ final class ElfPaddingValidator {
     return position;
   }
 
-  /// Whether two functions that end here have the same padding, or no-operations in its place.
+  /// Returns true if the padding after a rebuilt and a published function is identical, or consists
+  /// of NOPs of the same total length.
   static boolean hasEquivalentPadding(
       ElfMemoryImage rebuiltImage,
       long rebuiltEnd,
@@ -90,8 +95,11 @@ final class ElfPaddingValidator {
                 && skipNops(publishedImage, publishedEnd) == publishedEnd + length));
   }
 
-  /// @param patchelfRegionStart present if patchelf has moved tables, and filled their old places
-  ///   with a letter. Its own segments hold old section headers too, to which nothing refers.
+  /// Throws unless the loaded bytes that no other check has accounted for are padding.
+  ///
+  /// @param patchelfRegionStart present if patchelf modified the file. The `X` or `Z` bytes that
+  ///   patchelf writes over moved tables are then allowed. Writable segments after this address are
+  ///   skipped, because patchelf leaves unused section headers there.
   static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
     for (Segment segment : image.loadSegments) {
       if (segment.start() > patchelfRegionStart.orElse(Long.MAX_VALUE)
@@ -133,7 +141,8 @@ final class ElfPaddingValidator {
     }
   }
 
-  /// The loader maps whole pages, so it also maps what lies around a segment.
+  /// Checks that the file bytes between a segment and a page boundary are padding or belong to
+  /// another segment. The loader maps whole pages, so these bytes end up in memory too.
   private static void checkPageMargin(
       ElfMemoryImage image, long startOffset, long endOffset, Segment adjacentSegment) {
     for (long position = startOffset; position < endOffset; position++) {

@@ -11,7 +11,8 @@ import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 import org.jspecify.annotations.Nullable;
 
-/// The procedure linkage table: the stubs through which code calls a symbol.
+/// Parses and validates the procedure linkage table (PLT) of an ELF file, which holds the stubs for
+/// calling dynamically linked functions.
 final class ElfProcedureLinkageTable {
   static final MachineCodeBytePattern STUB_PATTERN =
       new MachineCodeBytePattern("f30f1efa? f2? ff25 @slot");
@@ -59,7 +60,7 @@ final class ElfProcedureLinkageTable {
     if (!relocations.pltEntries.isEmpty()) {
       validateHeader(gotAddress);
     } else {
-      // GNU ld writes the head after the initialiser even if no stub needs it.
+      // GNU ld writes the PLT header after the `_init` function even if no stub uses the header.
       long unusedHeaderAddress = dynamicSection.get(ElfDynamicSection.Tag.INIT) + 32;
       if (HEADER_PATTERN.matchAt(image, unusedHeaderAddress) != null) {
         headerAddress = unusedHeaderAddress;
@@ -86,7 +87,8 @@ final class ElfProcedureLinkageTable {
     return match;
   }
 
-  /// Explains the stub at this address and gives its symbol, or null if there is no stub.
+  /// Returns the name of the symbol that the PLT stub at `address` calls, and marks the stub's
+  /// bytes as checked. Returns null if there is no valid stub.
   @Nullable String resolveStub(long address) {
     return symbolsByStubAddress.computeIfAbsent(
         address,
@@ -100,7 +102,8 @@ final class ElfProcedureLinkageTable {
                   && slotRelocation.type() != ElfRelocationTable.R_X86_64_GLOB_DAT)) {
             return null;
           }
-          // Two stubs of one symbol would have two addresses, and one meaning.
+          // Reject a second stub for the same symbol. Stubs are compared by symbol, so two
+          // different addresses would otherwise count as equal.
           if (!symbolsWithStub.add(slotRelocation.symbol().versionedName())) {
             return null;
           }
@@ -114,13 +117,14 @@ final class ElfProcedureLinkageTable {
     return symbolsByStubAddress.get(address);
   }
 
-  /// Whether this is the unwind entry that GNU ld writes for its stubs.
+  /// Returns true if `frame` is the unwind entry that GNU ld generates for the PLT.
   boolean isPltUnwindEntry(UnwindEntry frame) {
     if (!frame.commonInfo().rules().equals("zR 017810 0c07089001")) {
       return false;
     }
     if (frame.start() == headerAddress) {
-      // The rule names the offset in a stub at which the stack has grown.
+      // The unwind rule contains the offset at which a stub's `push` ends: 9 if the stub starts
+      // with `endbr64`, and otherwise 11.
       String offsetAfterPushHex =
           !relocations.pltEntries.isEmpty() && image.readUnsigned(headerAddress + 16, 1) == 0xf3
               ? "9"

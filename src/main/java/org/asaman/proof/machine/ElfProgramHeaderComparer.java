@@ -11,7 +11,7 @@ import java.util.Set;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
-/// Compares the program headers and the notes.
+/// Compares the program headers and note segments of the published and the rebuilt ELF file.
 final class ElfProgramHeaderComparer {
   private static final int PT_INTERP = 3;
   private static final int NT_GNU_BUILD_ID = 3;
@@ -19,7 +19,8 @@ final class ElfProgramHeaderComparer {
 
   private ElfProgramHeaderComparer() {}
 
-  /// The part that needs no addresses of blocks.
+  /// Checks that the published file's program headers directly follow its ELF header, and that both
+  /// files have equal notes. This check can run before functions and data have been located.
   static void checkHeaderTableAndNotes(PublishedToRebuiltAddressMap addressMap) {
     ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
     ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
@@ -100,8 +101,8 @@ final class ElfProgramHeaderComparer {
                 isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ)
                     && publishedSegment.start() == 64
                     && publishedSegment.memorySize() == 56L * publishedImage.segments.size();
-            // A build ID is free bytes. Only a linker that maps all headers as code may put it
-            // there.
+            // The build ID is not compared, so it could hide code. Allow notes in executable memory
+            // only if the rebuilt file also maps its headers as executable.
             case ElfMemoryImage.PT_NOTE ->
                 isFileBackedWithFlags(publishedImage, publishedSegment, ElfMemoryImage.READ)
                     && (!publishedImage.isMapped(
@@ -153,7 +154,8 @@ final class ElfProgramHeaderComparer {
         && (relro.fileSize() == relro.memorySize() || relro.fileSize() == loadSegment.fileSize());
   }
 
-  /// The notes, without one build ID and without the assembler's list of the features it used.
+  /// Returns the file's ELF notes as hex strings. Omits the parts that may differ between
+  /// equivalent builds: the first build ID, and the assembler's record of the CPU features used.
   private static List<String> readComparableNotes(ElfMemoryImage image) {
     List<String> notes = new ArrayList<>();
     Set<Long> seenTypes = new HashSet<>();

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.asaman.proof.machine.ElfEquivalenceResult.Cause;
 import org.jspecify.annotations.Nullable;
 
-/// Ends a step of the proof.
+/// Thrown when a check cannot show that the published and the rebuilt ELF file are equivalent.
 final class ElfProofFailedException extends RuntimeException {
   final Cause reason;
   final String location;
@@ -27,7 +27,8 @@ final class ElfProofFailedException extends RuntimeException {
     }
   }
 
-  /// Runs a step that reads only one file, so that a failure names it.
+  /// Runs `action`, which reads one of the two ELF files, and rethrows any failure marked with that
+  /// file's `side`.
   static <T> T attributeFailureTo(PublishedOrRebuilt side, Supplier<T> action) {
     try {
       return action.get();

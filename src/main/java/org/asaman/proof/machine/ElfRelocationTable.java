@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 
-/// The words that the loader writes. The proof must find a use for each.
+/// The dynamic relocations of an ELF file, which tell the loader which 8-byte words to fill in.
+/// Tracks which relocations the comparison has matched, so that extra ones are detected.
 final class ElfRelocationTable {
   static final int R_X86_64_64 = 1;
   static final int R_X86_64_GLOB_DAT = 6;
@@ -55,7 +56,8 @@ final class ElfRelocationTable {
             dynamicSection.get(ElfDynamicSection.Tag.PLTRELSZ),
             symbols,
             Set.of(R_X86_64_JUMP_SLOT));
-    // The loader does not look at the type of the entries that this number counts.
+    // The loader treats the first DT_RELACOUNT entries as relative relocations without checking
+    // their type, so the count must be correct.
     require(
         !dynamicSection.has(ElfDynamicSection.Tag.RELACOUNT)
             || dynamicSection.get(ElfDynamicSection.Tag.RELACOUNT)
@@ -102,7 +104,8 @@ final class ElfRelocationTable {
     return !entriesByAddress.subMap(address - 7, address + length).isEmpty();
   }
 
-  /// The address in this file that the loader writes here, or -1.
+  /// Returns the target of the R_X86_64_RELATIVE relocation at `address`, or -1 if there is no such
+  /// relocation.
   long pointerTargetAt(long address) {
     Relocation entry = entriesByAddress.get(address);
     return entry != null && entry.type == R_X86_64_RELATIVE ? entry.addend : -1;
@@ -112,7 +115,8 @@ final class ElfRelocationTable {
     usedAddresses.set((int) address);
   }
 
-  /// Explains a word of the global offset table, which many instructions can share.
+  /// Marks a slot of the global offset table (GOT) and its relocation as checked. Repeated calls
+  /// are allowed, because many instructions can share a slot.
   void markGotSlotUsed(long address) {
     if (!usedGotSlots.contains(address)) {
       image.markAccounted(address, 8);

@@ -3,7 +3,8 @@ package org.asaman.proof.machine;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The section headers and the full symbol table. In a published file they are only hints.
+/// The section headers and the full symbol table (`.symtab`) of an ELF file. The loader ignores
+/// both, so those of a published file are only untrusted hints.
 record ElfSectionsAndSymbols(
     List<ElfSectionsAndSymbols.SectionHeader> headers,
     List<ElfSectionsAndSymbols.SymbolEntry> symbols) {
@@ -80,7 +81,8 @@ record ElfSectionsAndSymbols(
     return new ElfSectionsAndSymbols(headers, symbols);
   }
 
-  /// The functions that the file claims to have.
+  /// Returns the function symbols that lie in executable memory, or an empty list if the symbol
+  /// table is malformed. The symbols are not verified against the code.
   static List<SymbolEntry> readFunctionSymbols(ElfMemoryImage image) {
     try {
       return read(image).symbols.stream()

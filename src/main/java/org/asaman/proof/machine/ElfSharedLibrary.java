@@ -4,7 +4,8 @@ import java.util.List;
 import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.machine.ElfUnwindTableReader.UnwindEntry;
 
-/// All that the loader and the unwinder read of a file. Section headers play no part in it.
+/// The parts of an ELF shared library that the dynamic loader and the stack unwinder read. Section
+/// headers are left out, because they have no effect at run time.
 record ElfSharedLibrary(
     ElfMemoryImage image,
     ElfDynamicSection dynamicSection,

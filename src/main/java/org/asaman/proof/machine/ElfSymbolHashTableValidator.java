@@ -8,7 +8,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.asaman.proof.machine.ElfDynamicSymbolReader.DynamicSymbol;
 
-/// Checks that the loader's hash tables find every export, and nothing else.
+/// Checks that the symbol hash tables of an ELF file (DT_HASH and DT_GNU_HASH) agree with its
+/// symbol table, so that the loader finds every export and nothing else.
 record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynamicSection) {
   private record GnuHashTable(
       long start, long bucketCount, long firstSymbolIndex, long bloomWordCount, long bloomShift) {
@@ -61,7 +62,8 @@ record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynam
     return lastSymbolIndex + 1;
   }
 
-  /// The loader does not find the symbols before this one.
+  /// Returns the index of the first symbol that the hash table covers. The loader cannot look up
+  /// symbols with a lower index.
   long firstHashedSymbolIndex() {
     return dynamicSection.has(ElfDynamicSection.Tag.GNU_HASH) ? readGnuTable().firstSymbolIndex : 1;
   }

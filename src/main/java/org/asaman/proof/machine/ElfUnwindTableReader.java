@@ -11,11 +11,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.machine.ElfMemoryImage.Segment;
 
-/// Reads the unwind tables as the unwinder finds them. Their rules are programs, so they count.
+/// Parses the stack unwind tables (`.eh_frame`) of an ELF file the way the runtime unwinder finds
+/// them. The tables must be verified like code, because the unwinder executes their rules.
 final class ElfUnwindTableReader {
-  /// What several frames share. An address of 0 means none.
+  /// A DWARF Common Information Entry (CIE), which holds the unwind settings that several functions
+  /// share.
+  ///
+  /// @param personalityAddress the address of the pointer to the language's exception handling
+  ///   routine, or 0 if there is none
   record CommonInfoEntry(String rules, long personalityAddress, boolean hasExceptionTable) {}
 
+  /// A DWARF Frame Description Entry (FDE), which describes how to unwind the stack of one
+  /// function.
+  ///
+  /// @param exceptionTableAddress 0 if the function has no exception table
+  /// @param rules the call frame instructions as a hex string
   record UnwindEntry(
       long start,
       long size,
@@ -35,7 +45,7 @@ final class ElfUnwindTableReader {
     this.image = image;
   }
 
-  /// The frames, by address.
+  /// Returns the unwind entry of each function, sorted by start address.
   static List<UnwindEntry> read(ElfMemoryImage image) {
     Segment headerSegment = image.findSegment(ElfMemoryImage.PT_GNU_EH_FRAME);
     return headerSegment == null
@@ -67,7 +77,8 @@ final class ElfUnwindTableReader {
                   || frames.getLast().start + frames.getLast().size <= frame.start));
       frames.add(frame);
     }
-    // An unwinder may also walk the entries. It must meet the same ones.
+    // An unwinder may scan `.eh_frame` sequentially instead of using the lookup table. Check that a
+    // scan finds exactly the same entries.
     requireValid(commonInfoByAddress.firstKey() == firstEntryAddress);
     long end = firstEntryAddress;
     for (int i = 0; i < commonInfoByAddress.size() + frames.size(); i++) {
@@ -121,7 +132,8 @@ final class ElfUnwindTableReader {
         start, size, commonInfo, exceptionTableAddress, readCallFrameInstructions(end));
   }
 
-  /// The call frame instructions of DWARF, without the padding at their end.
+  /// Reads the DWARF call frame instructions up to `end`, and returns them as a hex string without
+  /// trailing padding.
   private String readCallFrameInstructions(long end) {
     long start = position;
     long endWithoutPadding = position;

@@ -21,13 +21,14 @@ import org.asaman.proof.function.X86RegisterBitmasks;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.jspecify.annotations.Nullable;
 
-/// Finds rebuilt code that computes with the address of a function, such as its start plus its
-/// size. In a function with other instructions, the result would lead to bytes that no proof has
-/// read.
+/// Detects rebuilt code that does arithmetic on a function's address, such as adding an offset to
+/// it. If the published function has different instructions, the computed address could lead to
+/// code that was never verified.
 final class FunctionPointerArithmeticDetector {
   private static final int MAX_STEPS = 2_000_000;
 
-  /// The bytes of an array that are searched for addresses. Any index is taken to give one.
+  /// The number of bytes at the start of an array that are searched for function pointers. If a
+  /// pointer is found there, every element of the array is assumed to hold one.
   private static final int ARRAY_SCAN_BYTES = 64;
 
   private static final Set<Integer> ADDITIVE_MNEMONICS =
@@ -46,17 +47,19 @@ final class FunctionPointerArithmeticDetector {
           Mnemonic.SAR,
           Mnemonic.XADD);
 
-  /// A register, or the memory at an offset from one.
+  /// A location that holds a value: the register itself if `offset` is null, and otherwise the
+  /// memory at `register + offset`.
   private record ValueLocation(int register, @Nullable Long offset) {}
 
-  /// Before the instruction at `instructionAddress`, the place holds the address of a function.
+  /// Records that `location` holds a function pointer just before the instruction at
+  /// `instructionAddress` runs.
   private record TrackedPointer(long instructionAddress, ValueLocation location) {}
 
   private final PublishedToRebuiltAddressMap addressMap;
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
   private final Deque<TrackedPointer> worklist = new ArrayDeque<>();
 
-  /// The instructions that name each variable, and the calls and jumps to each function.
+  /// Maps the address of each global variable or function to the instructions that refer to it.
   private final Map<Long, List<Instruction>> referrersByAddress = new HashMap<>();
 
   private FunctionPointerArithmeticDetector(PublishedToRebuiltAddressMap addressMap) {
@@ -71,7 +74,8 @@ final class FunctionPointerArithmeticDetector {
         || detector.tracePointers();
   }
 
-  /// Notes where a function takes an address, and returns whether it plainly computes with one.
+  /// Queues each function pointer that `function` loads for [#tracePointers]. Returns true if the
+  /// function evidently reads code bytes or computes a code address, so that no tracing is needed.
   private boolean scanFunction(Block function) {
     List<Instruction> instructions =
         RebuiltX86FunctionLayout.decodeInstructions(
@@ -115,7 +119,8 @@ final class FunctionPointerArithmeticDetector {
     return branchesToComputedAddress(instructions, !addressMap.jumpTablesOf(function).isEmpty());
   }
 
-  /// A call into the function's own middle, as in a retpoline, or a return that moves the stack.
+  /// Returns true for a call into the middle of the calling function, as in a retpoline, and for a
+  /// `ret` that pops extra bytes.
   private static boolean manipulatesReturnAddress(Instruction instruction, Block function) {
     return instruction.isCallNear()
         ? instruction.getNearBranchTarget() > function.start()
@@ -161,8 +166,9 @@ final class FunctionPointerArithmeticDetector {
         && isCode(relocation.symbol().value() + relocation.addend());
   }
 
-  /// Follows each address through copies, jumps, calls and returns. Returns whether an instruction
-  /// computes with one, or reads the bytes there.
+  /// Traces the queued function pointers through moves, jumps, calls and returns. Returns true if
+  /// an instruction does arithmetic on a pointer or reads the code it points to, or if the search
+  /// exceeds [#MAX_STEPS].
   private boolean tracePointers() {
     Set<TrackedPointer> seen = new HashSet<>();
     while (!worklist.isEmpty()) {
@@ -219,7 +225,8 @@ final class FunctionPointerArithmeticDetector {
             && (ADDITIVE_MNEMONICS.contains(instruction.getMnemonic())
                 || OTHER_ARITHMETIC_MNEMONICS.contains(instruction.getMnemonic()));
     boolean isFirstOperand = location.equals(operandLocation(instruction, 0));
-    // With the same register twice, the instruction only clears it.
+    // The pointer does not count as an input if both operands are the same register, as in `xor
+    // rax, rax`, which only clears it.
     boolean isInput =
         location.equals(operandLocation(instruction, 1))
             ? !isFirstOperand

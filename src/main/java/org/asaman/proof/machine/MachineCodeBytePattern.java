@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Known machine code, as words with a space between them. A word is bytes in hexadecimal, which a
-/// final `?` makes optional, or `@name` for a relative address of four bytes. `@name/1` has one
-/// byte, and `#name` is a number of four. A name that occurs twice has the same value.
+/// A pattern that matches machine code, written as space-separated tokens such as `f30f1efa?
+/// ff25 @slot`.
+///
+/// Hex digits match literal bytes, and a trailing `?` makes the token optional. `@name` captures
+/// the target of a 4-byte relative address, `@name/1` the target of a 1-byte one, and `#name` a
+/// 4-byte integer. A name that occurs twice must capture the same value.
 final class MachineCodeBytePattern {
   record Match(long start, long end, Map<String, Long> captures) {
     long get(String name) {

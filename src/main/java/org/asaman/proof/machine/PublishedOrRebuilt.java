@@ -1,6 +1,7 @@
 package org.asaman.proof.machine;
 
-/// One of the two files of a proof.
+/// Identifies one of the two ELF files being compared: the file from the published wheel, or its
+/// rebuild.
 public enum PublishedOrRebuilt {
   PUBLISHED,
   REBUILT

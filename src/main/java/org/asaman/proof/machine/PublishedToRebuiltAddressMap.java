@@ -19,7 +19,8 @@ import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Says whether an address of the published file means the same as one of the rebuilt file.
+/// Decides whether an address in the published ELF file refers to the same code or data as an
+/// address in the rebuilt file.
 final class PublishedToRebuiltAddressMap {
   final ElfSharedLibrary publishedLibrary;
   final ElfSharedLibrary rebuiltLibrary;
@@ -27,22 +28,23 @@ final class PublishedToRebuiltAddressMap {
   final List<RebuiltX86FunctionLayout> functions;
   private final BitSet addressesInsideNopRuns = new BitSet();
 
-  /// How far each block moved. These are guesses until the blocks have been compared.
+  /// The published address minus the rebuilt address of each function and data section. The values
+  /// are guesses until the contents have been compared.
   final Map<Block, Long> addressShifts = new HashMap<>();
 
-  /// The published sizes of the blocks that have other instructions, and were proven to do the
-  /// same.
+  /// The size in the published file of each function that has different instructions but was proven
+  /// to behave the same.
   final Map<Block, Long> rewrittenFunctionSizes = new HashMap<>();
 
-  /// The entries of their tables of jumps, which that proof has followed.
+  /// The addresses of the jump table entries that [ElfChangedFunctionProver] has already verified.
   final Set<Long> verifiedJumpTableEntries = new HashSet<>();
 
   private final Set<Long> rewrittenEntryPoints = new HashSet<>();
 
-  /// The tables that a function jumps through to places of its own.
+  /// The addresses of the jump tables that are known to implement a `switch` within one function.
   final Set<Long> switchTableAddresses = new HashSet<>();
 
-  /// The data that instructions refer to.
+  /// The addresses that the rebuilt instructions refer to, other than as a jump or call target.
   final Set<Long> referencedAddresses = new HashSet<>();
 
   private final Map<Block, SortedMap<Long, List<Long>>> jumpTablesByFunction = new HashMap<>();
@@ -79,8 +81,9 @@ final class PublishedToRebuiltAddressMap {
     jumpTablesByFunction.forEach(this::recordSwitchTables);
   }
 
-  /// A switch loads its table's address, adds an entry, and jumps there, with no call or jump
-  /// between.
+  /// Adds the jump tables that `function` uses for a `switch` to [#switchTableAddresses]. Looks for
+  /// straight-line code that loads a table's address, adds one of its entries, and jumps to the
+  /// sum.
   private void recordSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
     Map<Integer, Long> tableAddressByRegister = new HashMap<>();
     Map<Integer, Integer> baseByEntryRegister = new HashMap<>();
@@ -122,7 +125,8 @@ final class PublishedToRebuiltAddressMap {
     }
   }
 
-  /// Where the entries lead, if a table of distances to code starts here.
+  /// Returns the target addresses of the jump table at `start` in the rebuilt file, or an empty
+  /// list if no jump table starts there.
   private List<Long> readJumpTable(long start) {
     List<Long> targets = new ArrayList<>();
     for (long entryAddress = start;
@@ -137,7 +141,8 @@ final class PublishedToRebuiltAddressMap {
         : List.of();
   }
 
-  /// The tables of jumps that a function of the rebuilt file refers to, by address.
+  /// Returns the jump tables that a rebuilt function refers to, as a map from table address to
+  /// target addresses.
   SortedMap<Long, List<Long>> jumpTablesOf(Block function) {
     return jumpTablesByFunction.getOrDefault(function, Collections.emptySortedMap());
   }
@@ -151,12 +156,16 @@ final class PublishedToRebuiltAddressMap {
             .forEach(i -> verifiedJumpTableEntries.add(start + 4 * i)));
   }
 
-  /// The size of a function in the published file.
+  /// Returns the size in bytes of the function in the published file.
   long publishedSize(Block function) {
     return rewrittenFunctionSizes.getOrDefault(function, function.size());
   }
 
-  /// Where a reference leads in the published file, if its own block moved by `shift`.
+  /// Returns the address that an instruction's operand refers to in the published file.
+  ///
+  /// @param reference the operand in the rebuilt file
+  /// @param shift the published address minus the rebuilt address of the function that contains the
+  ///   operand
   long readPublishedTarget(Reference reference, long shift) {
     return reference.target()
         + shift
@@ -166,7 +175,10 @@ final class PublishedToRebuiltAddressMap {
         - rebuiltLibrary.image().readSigned(reference.operandAddress(), reference.widthBytes());
   }
 
-  /// The block that the address in a field of the rebuilt file belongs to.
+  /// Returns the function or data section that `rebuiltAddress` points to. Returns null for other
+  /// targets, such as the PLT, the GOT or C runtime startup code.
+  ///
+  /// @param referenceAddress the location of the pointer or operand that refers to `rebuiltAddress`
   @Nullable Block findTargetBlock(long referenceAddress, long rebuiltAddress) {
     Block symbolBlock =
         rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(referenceAddress));
@@ -180,8 +192,10 @@ final class PublishedToRebuiltAddressMap {
         : rebuiltBlocks.blockAt(rebuiltAddress);
   }
 
-  /// @param referenceAddress where the rebuilt file holds the address, or 0 in a table of the
-  ///   loader
+  /// Returns true if `rebuiltAddress` and `publishedAddress` refer to the same code or data.
+  ///
+  /// @param referenceAddress the location of the pointer or operand that refers to
+  ///   `rebuiltAddress`, or 0 if the address comes from ELF metadata
   boolean addressesCorrespond(long referenceAddress, long rebuiltAddress, long publishedAddress) {
     Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbol.get(rebuiltAddress);
     if (blockEndingAtAddress != null
@@ -218,7 +232,8 @@ final class PublishedToRebuiltAddressMap {
         && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
   }
 
-  /// What looks like padding after a function can be a constant, if something refers to it.
+  /// Returns true unless the addresses point to padding that differs between the two files. Padding
+  /// that code refers to must match, because it may really be a constant.
   private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
     return rebuiltAddress == function.end()
         ? ElfPaddingValidator.hasEquivalentPadding(
@@ -226,7 +241,8 @@ final class PublishedToRebuiltAddressMap {
         : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
-  /// A jump into reordered no-operations could land in the middle of one.
+  /// Returns true unless the addresses point into a run of NOPs whose remaining bytes differ
+  /// between the two files. A jump into reordered NOPs could land in the middle of an instruction.
   private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
     long remainingBytes =
         addressesInsideNopRuns.nextClearBit((int) rebuiltAddress) - rebuiltAddress;
@@ -247,7 +263,8 @@ final class PublishedToRebuiltAddressMap {
     }
     publishedLibrary.relocations().markGotSlotUsed(publishedAddress);
     if (relocation.type() == ElfRelocationTable.R_X86_64_DTPMOD64) {
-      // The next word is the variable's offset.
+      // A thread-local variable takes two GOT slots: its module ID, and then its offset. Compare
+      // the second slot too.
       Relocation offsetRelocation =
           rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress + 8);
       publishedLibrary.relocations().markGotSlotUsed(publishedAddress + 8);

@@ -17,10 +17,11 @@ import java.util.List;
 import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.jspecify.annotations.Nullable;
 
-/// A decoded function of the rebuilt file.
+/// A function of the rebuilt ELF file, with the positions of the bytes that may differ in the
+/// published file: address operands and runs of NOPs.
 ///
-/// @param references the operands that lead out of the function
-/// @param finalControlFlow whether the last instruction continues with what follows the function
+/// @param references the operands that point outside the function or have a relocation
+/// @param finalControlFlow tells whether execution can continue past the last instruction
 record RebuiltX86FunctionLayout(
     Block block,
     List<RebuiltX86FunctionLayout.Reference> references,
@@ -48,14 +49,16 @@ record RebuiltX86FunctionLayout(
     }
   }
 
-  /// An operand at the address `operandAddress` that holds the distance to `target`.
+  /// An instruction operand, stored at `operandAddress`, that refers to the address `target` by a
+  /// relative offset.
   record Reference(int operandAddress, int widthBytes, long target, boolean isBranch) {
     int end() {
       return operandAddress + widthBytes;
     }
   }
 
-  /// No-operations in a row, with no jump into their middle. Assemblers differ in their order.
+  /// A run of consecutive NOP instructions with no jump target inside. Assemblers emit the NOPs of
+  /// such padding in different orders.
   record NopRun(long start, long end) {
     boolean matchesIgnoringOrder(
         ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long shift) {
@@ -172,7 +175,8 @@ record RebuiltX86FunctionLayout(
     return null;
   }
 
-  /// Whether the published file has the same bytes at this address, apart from the references.
+  /// Returns true if the published file has this function's bytes at `address`, ignoring address
+  /// operands and the order of NOPs.
   boolean matchesBytesAt(ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long address) {
     if (!publishedImage.isMapped(address, block.size(), ElfMemoryImage.EXECUTE)) {
       return false;

@@ -14,19 +14,27 @@ import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.ElfRelocationTable.Relocation;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 
-/// Puts the instructions of two functions side by side. The proof does not depend on it.
+/// Formats a side-by-side disassembly of a published and a rebuilt function. The output is only for
+/// reports and does not affect the verification result.
 final class SideBySideDisassemblyFormatter {
   private static final int MAX_ROWS = 40;
   private static final int MAX_DIFFED_INSTRUCTIONS = 500;
   private static final int MAX_DISASSEMBLED_BYTES = 1 << 18;
   private static final int CONTEXT_ROWS = 2;
 
-  /// @param comparisonKey the bytes without an address
+  /// One disassembled instruction.
+  ///
+  /// @param comparisonKey the instruction's bytes in hex, without its address operand
+  /// @param operandAddress the location of the address operand, or 0 if there is none
   private record InstructionLine(String text, String comparisonKey, int operandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}
 
-  /// @param mismatchedOperands the fields of the rebuilt function whose references lead elsewhere
+  /// Returns the rows of disassembly around the differences between a rebuilt function and its
+  /// published version.
+  ///
+  /// @param mismatchedOperands the addresses of the rebuilt operands that refer to a different
+  ///   target in the published file
   static List<DisassemblyRow> formatDiff(
       PublishedToRebuiltAddressMap addressMap,
       Block rebuiltFunction,
@@ -152,7 +160,8 @@ final class SideBySideDisassemblyFormatter {
     return lines;
   }
 
-  /// The import or the start of the string at an address.
+  /// Returns an annotation for an address in the disassembly: the imported symbol's name, or the
+  /// start of the string stored there. Returns an empty string for any other address.
   private static String describeTarget(ElfSharedLibrary library, long address) {
     Relocation relocation = library.relocations().entriesByAddress.get(address);
     String symbol =

@@ -26,16 +26,18 @@ import org.asaman.proof.machine.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.machine.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out from the rebuilt file which registers its functions read, write and rely on.
+/// Determines which registers each function of the rebuilt ELF file reads and writes, and which
+/// registers its callers rely on.
 ///
-/// Compilers and assembly use more than the calling convention within one file: a caller may keep a
-/// value in a register that its callee happens to leave alone, or take a result from any register.
+/// The standard calling convention is not enough for calls within one file. A caller may keep a
+/// value in any register that its callee leaves unchanged, or take a result from any register.
 final class X86RegisterUsageAnalyzer {
   private static final Pattern NO_RETURN_IMPORTS =
       Pattern.compile(
           "(abort|_?exit|__assert_fail|__stack_chk_fail|_Unwind_Resume|__cxa_(throw|rethrow|bad_cast|bad_typeid|call_unexpected|throw_bad_array_new_length)|_ZSt9terminatev|_ZSt\\d+__throw_\\w+|_Py_FatalErrorFunc|Py_FatalError|(sig|_)?longjmp)(@.*)?");
 
-  /// Imports that take no variable arguments: most of CPython's, and the most used of libc.
+  /// Matches the names of imported functions that are known not to be variadic: most of the CPython
+  /// API, common libc functions and C++ functions without `...`.
   private static final Pattern NON_VARIADIC_IMPORTS =
       Pattern.compile(
           "((?!.*(Format|[pP]rintf|Arg|Build|Call|Pack|Sys_|Warn|Error|Emit|Writer_))_?Py\\w+|mem(cpy|move|set|cmp|chr)|str(len|n?cmp|chr)|[mc]alloc|realloc|free|_Z\\w*[^z@])(@.*)?");
@@ -43,16 +45,18 @@ final class X86RegisterUsageAnalyzer {
   private static final int MAX_STEPS = 200_000;
   private static final long RAX_MASK = 1;
 
-  /// @param readMask what may be read before it is written
-  /// @param unchangedMask what may still be unwritten at a return
+  /// Describes how code uses the values that the registers hold on entry.
+  ///
+  /// @param readMask the registers that may be read before they are written
+  /// @param unchangedMask the registers that may still be unwritten when the code returns
   private record RegisterUsage(long readMask, long unchangedMask) {}
 
-  /// What a function and all that it calls write themselves.
+  /// The registers that a function and its transitive callees overwrite.
   ///
-  /// @param callsExternalCode whether they call another file, so that compilers take all for
-  ///   changed
-  /// @param hasUnknownJumpTarget whether they jump to a computed address, which may be another
-  ///   file's
+  /// @param callsExternalCode true if they may call into another library; compilers then assume
+  ///   that all caller-saved registers change
+  /// @param hasUnknownJumpTarget true if they jump to an unknown address, which may be in another
+  ///   library
   private record Clobbers(long writeMask, boolean callsExternalCode, boolean hasUnknownJumpTarget) {
     long minClobberMask() {
       return callsExternalCode ? X86RegisterBitmasks.CALLER_SAVED : writeMask;
@@ -70,13 +74,14 @@ final class X86RegisterUsageAnalyzer {
   private final Map<Long, X86CallingConventions.CalleeEffects> calleeEffectsCache = new HashMap<>();
   private final Set<Block> fallThroughFunctions;
 
-  /// Functions without an instruction. GCC jumps to one where it knows that this never happens.
+  /// The addresses of functions that have no instructions. GCC emits jumps to such functions on
+  /// paths that it knows are unreachable.
   private final Set<Long> emptyFunctionAddresses;
 
   private final Map<String, Long> exportAddresses = new HashMap<>();
 
-  /// For each function, the instructions of other functions that lead into it: the address after
-  /// each call, and each jump negated.
+  /// The calls and jumps into each function from other functions. A call is stored as its return
+  /// address, and a jump as a negated address within the jumping function.
   private final Map<Block, List<Long>> incomingEdges = new HashMap<>();
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
@@ -144,7 +149,8 @@ final class X86RegisterUsageAnalyzer {
           if (function != null) {
             RegisterUsage usage = analyzeUsage(List.of(address), true);
             Clobbers clobbers = clobbersCache.computeIfAbsent(function, this::computeClobbers);
-            // Even a callee that changes everything may hand an argument back as its result.
+            // A callee that calls into another library may still return an argument unchanged, in a
+            // register that serves for both, such as xmm0.
             long preservableMask =
                 clobbers.callsExternalCode
                     ? X86RegisterBitmasks.ARGUMENT_REGISTERS & X86RegisterBitmasks.RETURN_REGISTERS
@@ -157,7 +163,8 @@ final class X86RegisterUsageAnalyzer {
                 true);
           }
           String symbol = addressMap.rebuiltLibrary.plt().findCachedStubSymbol(address);
-          // A name says nothing about a function that this file defines.
+          // If this file defines the symbol itself, analyze its code, because the function may not
+          // do what its name suggests.
           Long exportAddress = findLocalDefinition(address);
           RegisterUsage usage =
               exportAddress == null
@@ -177,21 +184,23 @@ final class X86RegisterUsageAnalyzer {
         });
   }
 
-  /// The file's own function that a stub leads to, unless another file has one of that name.
+  /// Returns the address of this file's own definition of the symbol that a PLT stub calls, or null
+  /// if there is none. At run time, another library's definition may take precedence.
   private @Nullable Long findLocalDefinition(long stubAddress) {
     return addressMap.rebuiltBlocks.isInPlt(stubAddress)
         ? exportAddresses.get(addressMap.rebuiltLibrary.plt().resolveStub(stubAddress))
         : null;
   }
 
-  /// The function that holds an address. A stub of a symbol that this file defines may lead to
-  /// another file's.
+  /// Returns the function that contains `address`, or null. PLT stubs are not followed, because
+  /// they may resolve to another library even if this file defines the symbol.
   private @Nullable Block findFunctionAt(long address) {
     var entry = addressMap.rebuiltBlocks.functions.floorEntry(address);
     return entry != null && address < entry.getValue().end() ? entry.getValue() : null;
   }
 
-  /// Where a return of this function can lead within the file.
+  /// Returns the addresses in the rebuilt file to which `function` can return, including through
+  /// tail calls.
   private List<Long> findReturnAddresses(Block function) {
     List<Long> returnAddresses = new ArrayList<>();
     Set<Block> seen = new HashSet<>(Set.of(function));
@@ -208,7 +217,8 @@ final class X86RegisterUsageAnalyzer {
     return returnAddresses;
   }
 
-  /// The function that assembly runs on into.
+  /// Returns the next function in the file if `function` can run past its own end, as hand-written
+  /// assembly may. Otherwise returns null.
   private @Nullable Block findFallThroughTarget(Block function) {
     var nextEntry = addressMap.rebuiltBlocks.functions.higherEntry(function.start());
     return nextEntry != null && fallThroughFunctions.contains(function)
@@ -216,7 +226,8 @@ final class X86RegisterUsageAnalyzer {
         : null;
   }
 
-  /// With `-fPIE`, GCC relies on what an export leaves alone, though a stub leads to it.
+  /// Returns the caller-saved registers that an exported function may leave unchanged. With
+  /// `-fPIE`, GCC relies on these registers even if the call goes through the PLT.
   private long computePreservedMask(long exportAddress, RegisterUsage usage) {
     Block function = findFunctionAt(exportAddress);
     return function == null
@@ -226,12 +237,14 @@ final class X86RegisterUsageAnalyzer {
   }
 
   private Clobbers computeClobbers(Block function) {
-    long writeMask = X86RegisterBitmasks.FLAGS_MASK; // every compiler takes them for changed
+    long writeMask =
+        X86RegisterBitmasks.FLAGS_MASK; // Compilers assume that calls change the flags.
     boolean hasUnknownJumpTarget = false;
     Set<Block> seen = new HashSet<>(Set.of(function));
     for (Deque<Block> worklist = new ArrayDeque<>(seen); !worklist.isEmpty(); ) {
       Block block = worklist.pop();
-      // A compiler leads behind a function only where that never happens, and assembly means it.
+      // Treat running past a function's end as a jump to an unknown target. In compiled code that
+      // path is unreachable, but hand-written assembly may really take it.
       hasUnknownJumpTarget |= fallThroughFunctions.contains(block);
       for (Instruction instruction :
           RebuiltX86FunctionLayout.decodeInstructions(image, block.start(), block.size())) {
@@ -264,11 +277,12 @@ final class X86RegisterUsageAnalyzer {
     return new Clobbers(writeMask & X86RegisterBitmasks.CALLER_SAVED, false, hasUnknownJumpTarget);
   }
 
-  /// Follows every path from some places.
+  /// Follows all paths from `startAddresses` to find the registers that are read before being
+  /// written, and those that stay unwritten.
   ///
-  /// @param asCallee true from the start of a function up to its return, with the arguments that it
-  ///   hands on to other files. False from the place of a return on, also in callers, with only
-  ///   what instructions name.
+  /// @param asCallee if true, the paths run from a function's entry to its return, and a call to
+  ///   another library reads all argument registers. If false, the paths start after a call and
+  ///   continue into callers, and only reads by instructions count.
   private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean asCallee) {
     long readMask = 0;
     long unchangedMask = 0;
@@ -355,14 +369,17 @@ final class X86RegisterUsageAnalyzer {
     return new RegisterUsage(readMask, unchangedMask);
   }
 
-  /// To push a preserved register only saves it.
+  /// Returns the bit mask of the registers that the instruction reads or, if `wantReads` is false,
+  /// writes. Pushing a callee-saved register does not count as a read, because it only saves the
+  /// value.
   private long accessedRegisterMask(Instruction instruction, boolean wantReads) {
     if (Set.of(Mnemonic.SYSCALL, Mnemonic.SYSENTER, Mnemonic.INT)
         .contains(instruction.getMnemonic())) {
-      return wantReads ? 0xffef : 0x803; // any general register but rsp; rax, rcx and r11
+      // A system call reads any general register but rsp, and writes rax, rcx and r11.
+      return wantReads ? 0xffef : 0x803;
     }
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
-      return 0; // it keeps the lower halves, and older GCCs rely on that
+      return 0; // vzeroupper keeps the xmm registers, and older GCC versions rely on that.
     }
     long mask =
         (wantReads ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
@@ -383,8 +400,8 @@ final class X86RegisterUsageAnalyzer {
         : mask;
   }
 
-  /// The registers of whose old value nothing is left. Compilers write a byte without caring for
-  /// the rest, but assembly may care.
+  /// Returns the bit mask of the registers that the instruction overwrites completely. Writes of 8
+  /// or 16 bits do not count, because hand-written assembly may rely on the remaining bits.
   private long overwrittenRegisterMask(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0;

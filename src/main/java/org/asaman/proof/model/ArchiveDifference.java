@@ -3,20 +3,23 @@ package org.asaman.proof.model;
 import java.util.List;
 import java.util.Locale;
 
-/// One place in which two archives differ.
+/// One difference between two archives.
 ///
-/// `member` is the path in the archive, parts of nested archives after `!/`; empty for the archive
-/// itself. `place` says where in the member, in words that are the same whenever it is the same
-/// place: `line 12`, `section .text`, `field Requires-Dist`, `times`. `left` and `right` are short
-/// printable texts, empty where one side has nothing. `lines` is more detail, if there is some, as
-/// a unified diff or another program's words.
+/// @param member the path in the archive, with `!/` before a path in a nested archive; empty for
+///   the archive itself
+/// @param place a stable description of the location in the member, such as `line 12`, `section
+///   .text` or `field Requires-Dist`
+/// @param left a short printable form of the first archive's value; empty if it has none
+/// @param right a short printable form of the second archive's value; empty if it has none
+/// @param lines optional details, as a unified diff or the output of an external tool
 public record ArchiveDifference(
     String member, Kind kind, String place, String left, String right, List<String> lines) {
 
   public enum Kind {
-    /// The archive itself: order, times, modes, flags, compression.
+    /// A difference in the archive's metadata: member order, timestamps, file modes, flags or
+    /// compression.
     ARCHIVE,
-    /// A member that only one side has, or that is of another type.
+    /// A member that exists in only one archive, or has a different file type in each.
     MEMBER,
     RECORD,
     METADATA,
@@ -32,7 +35,7 @@ public record ArchiveDifference(
     }
   }
 
-  /// What identifies the place, without what is there.
+  /// Returns a key that identifies where the archives differ, regardless of the differing values.
   public String locationKey() {
     return kind + " " + member + " " + place;
   }

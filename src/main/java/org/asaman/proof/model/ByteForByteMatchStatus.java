@@ -1,9 +1,10 @@
 package org.asaman.proof.model;
 
-/// Whether a rebuilt wheel has the name and the bytes of the published one.
+/// Tells whether a rebuilt wheel has the same file name and the same bytes as the published wheel.
 public enum ByteForByteMatchStatus {
   YES,
-  /// Once it has the published timestamps.
+  /// The wheels are identical after the published wheel's timestamps are copied to the rebuilt
+  /// wheel.
   EXCEPT_FOR_TIMES,
   NO
 }

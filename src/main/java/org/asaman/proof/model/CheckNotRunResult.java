@@ -2,7 +2,8 @@ package org.asaman.proof.model;
 
 import java.util.List;
 
-/// Nothing was compared at a link: nobody asked for it, or these causes prevented it.
+/// The result of a comparison (wheel to sdist, or sdist to commit) that did not run. Either the
+/// user did not request the comparison, or `causes` prevented it.
 public record CheckNotRunResult(
     String summary,
     List<MismatchOrFailureCause> causes,

@@ -12,11 +12,12 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// A release that gets installed, with the files that the input permits.
+/// A release to verify, with the files that the lock or requirements file allows an installer to
+/// use.
 ///
-/// @param hashes empty if the input permits every file
-/// @param files the names that a lock gives to the hashes
-/// @param index the index that a lock names for it
+/// @param hashes the allowed hashes; empty if every file of the release is allowed
+/// @param files the file names that the lock file lists with the hashes
+/// @param index the package index that the lock file names for the release
 public record DependencyToVerify(
     Release release,
     List<Hash> hashes,
@@ -33,7 +34,8 @@ public record DependencyToVerify(
     return new DependencyToVerify(release, hashes, List.of(), Optional.empty(), Optional.empty());
   }
 
-  /// Empty unless the line pins one version from an index.
+  /// Converts a requirement line to a dependency. Returns empty unless the line pins an exact
+  /// version from an index.
   public static Optional<DependencyToVerify> of(RequirementLine line) {
     return line.target() instanceof RequirementTarget.Named(Requirement requirement)
         ? findPinnedRelease(requirement)
@@ -43,7 +45,8 @@ public record DependencyToVerify(
         : Optional.empty();
   }
 
-  /// The one release of an index that a requirement names.
+  /// Returns the release that a requirement such as `demo==1.0` pins. Returns empty for a version
+  /// range or a URL.
   public static Optional<Release> findPinnedRelease(Requirement requirement) {
     return requirement
         .specifier()
@@ -52,7 +55,8 @@ public record DependencyToVerify(
         .map(version -> new Release(requirement.name(), version));
   }
 
-  /// Equal for two dependencies that permit the same files.
+  /// Returns a key that is equal for two dependencies that allow the same files of the same release
+  /// and index.
   public List<?> allowedFilesKey() {
     return List.of(release, Set.copyOf(hashes), files, index);
   }

@@ -7,7 +7,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// What a result is about: a wheel, or something in its place. Unknown parts are empty.
+/// Identifies the wheel, release or directory that was verified. Components that are unknown are
+/// empty strings.
 public record DistributionFileId(String name, String version, String filename, String sha256) {
   public static DistributionFileId of(WheelName wheel, String sha256) {
     return new DistributionFileId(
@@ -22,7 +23,7 @@ public record DistributionFileId(String name, String version, String filename, S
     return new DistributionFileId(name.value(), version.map(Version::toString).orElse(""), "", "");
   }
 
-  /// Something that is no release, such as a folder.
+  /// Creates an ID with only a name, for a directory or file that is not a package release.
   public static DistributionFileId ofName(String name) {
     return new DistributionFileId(name, "", "", "");
   }
@@ -43,12 +44,12 @@ public record DistributionFileId(String name, String version, String filename, S
     return !filename.isEmpty() && !filename.endsWith(".whl");
   }
 
-  /// Such as `six 1.16.0`.
+  /// Returns the package name and version, such as `six 1.16.0`.
   public String displayName() {
     return (name + " " + version).strip();
   }
 
-  /// The normalised name of its package.
+  /// Returns the normalized package name (PEP 503).
   public String normalizedName() {
     return ProjectName.normalize(name);
   }

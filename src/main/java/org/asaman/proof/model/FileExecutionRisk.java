@@ -5,12 +5,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What a file can do, judging by its place: start with Python, run, or be read. The most dangerous
-/// comes first. It also says which paths are tests.
+/// Classifies a file by its path as code that runs at Python startup, ordinary code, or data. The
+/// constants are ordered from most to least dangerous.
+///
+/// Also has helpers that recognize the paths of tests and samples.
 public enum FileExecutionRisk {
-  /// Python runs it whenever it starts. A requirement and an entry point count as much.
+  /// A file that Python runs at every startup, such as a `.pth` file. Changed requirements and
+  /// entry points are rated as equally dangerous.
   STARTUP,
-  /// A module, library or script.
+  /// A Python module, native library or script.
   CODE,
   DATA;
 
@@ -45,17 +48,20 @@ public enum FileExecutionRisk {
     return STARTUP_PATH_PATTERN.matcher(path).matches();
   }
 
-  /// Whether it would start with Python if one of its folders were `site-packages`.
+  /// Returns true if Python would run the file at startup, assuming that any of the file's parent
+  /// directories may be `site-packages`.
   public static boolean mayRunAtPythonStartup(String path) {
     return path.matches("(?s)(.*/)?" + STARTUP_FILE_REGEX);
   }
 
-  /// Whether Python reads it line by line at its start, if it is in `site-packages`.
+  /// Returns true for `.pth` and `.start` files, which Python reads from `site-packages` line by
+  /// line at startup.
   public static boolean isPthOrStartFile(String path) {
     return path.endsWith(".pth") || path.endsWith(".start");
   }
 
-  /// The name of the test package or test module that a path is in.
+  /// Returns the name of the test package or test module in the path, such as `tests` for
+  /// `foo/tests/util.py`.
   public static Optional<String> findTestModuleName(String path) {
     return TEST_PATH_PATTERN
         .matcher(path)
@@ -64,12 +70,14 @@ public enum FileExecutionRisk {
         .map(match -> Objects.requireNonNullElse(match.group(1), match.group(2)));
   }
 
-  /// Whether a path is in one of the usual folders of tests, docs, examples and benchmarks.
+  /// Returns true if the path is inside a directory such as `tests`, `docs`, `examples` or
+  /// `benchmarks`.
   public static boolean isTestOrSample(String path) {
     return TEST_OR_SAMPLE_PATTERN.matcher(path).find();
   }
 
-  /// The same with unusual names too, for a rule that must not let a test be installed.
+  /// Like [#isTestOrSample], but also matches less common names such as `fixtures/` and
+  /// `unit-tests/`. Use this method where overlooking a test file would be unsafe.
   public static boolean mayBeTestOrSample(String path) {
     return isTestOrSample(path.toLowerCase(Locale.ROOT))
         || BROAD_TEST_OR_SAMPLE_PATTERN.matcher(path).find();

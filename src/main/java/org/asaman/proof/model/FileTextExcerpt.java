@@ -2,9 +2,10 @@ package org.asaman.proof.model;
 
 import java.util.List;
 
-/// The text of a file that needs a look, from its first line on. It is untrusted.
+/// The first lines of a file that the user should review. The text comes from a package and is
+/// untrusted.
 ///
-/// @param truncated whether the file has more than these lines
+/// @param truncated true if the file is longer than this excerpt
 public record FileTextExcerpt(List<String> lines, boolean truncated) {
   public static final int MAX_KIB_PER_FILE = 64;
   public static final int MAX_KIB_PER_WHEEL = 256;

@@ -2,48 +2,51 @@ package org.asaman.proof.model;
 
 import java.util.Locale;
 
-/// The kinds of difference between a published wheel and its rebuild. The most serious come first,
-/// and an attack looks like those.
+/// The categories of difference between a published wheel and the rebuilt wheel, from most to least
+/// serious. Malicious changes typically fall into the first categories.
 public enum FindingCategory {
-  /// The published wheel has a file that is not in the sdist, and no build gave it.
+  /// The published wheel has a file that is neither in the sdist nor produced by a build.
   NOT_IN_SDIST,
-  /// A file of the published wheel has code that the sdist does not give.
+  /// A file in the published wheel contains code that does not come from the sdist.
   OTHER_CODE,
-  /// The published wheel has other machine code.
+  /// The machine code in the published wheel differs from the rebuilt machine code.
   MACHINE_CODE,
-  /// The published wheel has a shared library that was put in after the build, as auditwheel does
-  /// it: it is of the publisher's system and not of the sdist.
+  /// The published wheel bundles a shared library that a tool such as auditwheel added after the
+  /// build. The library comes from the publisher's system, not from the sdist.
   GRAFTED,
-  /// The published wheel brings other commands or plug-ins.
+  /// The published wheel declares different entry points (commands or plugins).
   ENTRY_POINTS,
-  /// The published wheel requires other packages.
+  /// The published wheel declares different dependencies.
   REQUIREMENTS,
-  /// The published wheel has a file that is in the sdist, and that a build of it leaves out or
-  /// changes.
+  /// The published wheel contains a file from the sdist that the rebuild omits or modifies.
   MORE_FILES,
-  /// The published wheel lacks a file, or lines of one, that a build gives.
+  /// The published wheel lacks a file or some lines that the rebuilt wheel has.
   LESS,
-  /// The published wheel has machine code of another compiler; all that can be seen of it agrees.
+  /// The published machine code comes from a different compiler. Nothing suspicious was found, but
+  /// the code is not proven equivalent to the rebuild.
   COMPILED,
-  /// The published wheel has machine code with other bytes, and the same instructions and data.
+  /// The published machine code differs in bytes from the rebuild, but has the same instructions
+  /// and data.
   EQUIVALENT,
-  /// A note: the wheel differs in a way that a rule calls harmless.
+  /// A difference that is classified as harmless and reported as an informational note.
   INERT,
-  /// The published wheel has a file packed with gzip, or has it not, and the same is in it.
+  /// A file differs between the two wheels only by gzip compression.
   COMPRESSED,
-  /// What the published wheel tells of itself is worded otherwise.
+  /// The descriptive package metadata differs between the two wheels.
   METADATA,
-  /// RECORD differs, as whatever it lists does; or it does not fit what the wheel holds.
+  /// The `RECORD` file differs because the listed files differ, or does not match the wheel's
+  /// contents.
   RECORD,
-  /// The archive is written otherwise: times, modes, order, compression.
+  /// The zip archives differ in timestamps, permissions, entry order or compression.
   ARCHIVE;
 
-  /// Whether it may change what an installed package does, beyond what its sdist says.
+  /// Returns true if a difference of this category may give the installed package behavior that is
+  /// not in the sdist.
   public boolean isSevere() {
     return compareTo(MORE_FILES) < 0;
   }
 
-  /// What is said of a wheel that has no graver difference.
+  /// Returns the match level of a wheel whose most serious finding is in this category.
   public WheelMatchLevel matchLevel() {
     return switch (this) {
       case INERT, COMPRESSED, METADATA, RECORD, ARCHIVE -> WheelMatchLevel.REPACKED;
@@ -53,7 +56,7 @@ public enum FindingCategory {
     };
   }
 
-  /// As reports have it, such as `not-in-sdist`.
+  /// Returns the name used in reports, such as `not-in-sdist`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,28 +1,32 @@
 package org.asaman.proof.model;
 
-/// The one detail that a finding's headline names. Its text is untrusted.
+/// A detail quoted in the one-line description of a finding, such as an added line. The text is
+/// untrusted.
 public sealed interface FindingHeadlineDetail {
   String text();
 
-  /// The first line that only the published file has.
+  /// The first line that is in the published file but not in the expected file.
   record AddedLine(String text) implements FindingHeadlineDetail {}
 
-  /// The file of the source that this one copies, or should be generated from. Or the member whose
-  /// destination it shares.
+  /// The path of the source file that the reported file is copied or generated from. If two wheel
+  /// files install to the same location, this is the path of the second file.
   record SourceFile(String text) implements FindingHeadlineDetail {}
 
-  /// A requirement, an entry point or a setting that the two sides declare differently.
+  /// A requirement, entry point or setting that differs between the published package and its
+  /// source.
   record ChangedDeclaration(String text) implements FindingHeadlineDetail {}
 
-  /// What machine code or an update can newly do.
+  /// A capability that the published file has but the rebuild or previous release lacks, such as
+  /// loading an additional library.
   record NewCapability(String text) implements FindingHeadlineDetail {}
 
-  /// The name of the builder who got another file.
+  /// The name of a trusted builder whose rebuild produced a different file.
   record BuilderName(String text) implements FindingHeadlineDetail {}
 
-  /// The name of the file rule that explains the difference, such as `version-file`.
+  /// The name of the rule that explains why a file differs from its source, such as `version-file`.
   record ExplainingRule(String text) implements FindingHeadlineDetail {}
 
-  /// Why a file could not be checked, or what a stored report says without naming a rule.
+  /// Free text: either the reason why a file could not be checked, or the description of a stored
+  /// finding that has no type.
   record Remark(String text) implements FindingHeadlineDetail {}
 }

@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 
-/// Chooses the few lines of a finding that a person should read first.
+/// Selects the most relevant lines of a differing file, to show as a short preview in reports.
 public final class FindingPreviewLineSelector {
-  /// How many the JSON has, for the page.
+  /// The maximum number of preview lines per finding that the JSON report stores for the web page.
   public static final int MAX_LINES_IN_JSON = 6;
 
   private static final int MAX_LINE_CHARS = 200;
@@ -28,12 +28,14 @@ public final class FindingPreviewLineSelector {
 
   private FindingPreviewLineSelector() {}
 
-  /// One line, cut to a readable length.
+  /// A preview line, truncated for display.
   ///
-  /// @param published whether the published file has it, and not the source
+  /// @param published true if the line comes from the published file, false if the line comes from
+  ///   the source
   public record Line(boolean published, String text) {}
 
-  /// A diff of a changed file, or the code of an added one.
+  /// Returns up to `maxLines` preview lines: a diff for a changed file, or code lines for an added
+  /// file.
   public static List<Line> selectLines(VerificationFinding finding, int maxLines) {
     if (finding.isNote()) {
       return selectLines(finding.escalateNote(), maxLines);
@@ -55,7 +57,8 @@ public final class FindingPreviewLineSelector {
         .toList();
   }
 
-  /// Prefers lines that run or fetch something. They keep their order.
+  /// Returns up to `maxLines` lines in their original order, preferring lines that execute code or
+  /// access the network.
   private static Stream<String> selectRiskiestLines(
       List<String> lines, int maxLines, boolean rankImportsLast) {
     int[] ranks =
@@ -74,7 +77,8 @@ public final class FindingPreviewLineSelector {
         .map(lines::get);
   }
 
-  /// Padding must not push code out of sight.
+  /// Truncates a line for display. Long runs of spaces are collapsed first, so that an attacker
+  /// cannot hide code behind padding.
   private static Line toPreviewLine(boolean published, String text) {
     return new Line(
         published,
@@ -133,7 +137,8 @@ public final class FindingPreviewLineSelector {
     };
   }
 
-  /// The lines that only one side has: `-` for the published file, `+` for the other.
+  /// Returns the non-blank diff lines of the finding. Lines of the published file start with `-`,
+  /// and lines of the expected file start with `+`.
   public static Stream<String> findChangedLines(VerificationFinding finding) {
     return VerificationFinding.toDiffLines(
             finding.differences().stream()
@@ -145,7 +150,8 @@ public final class FindingPreviewLineSelector {
         .filter(line -> !line.substring(1).isBlank());
   }
 
-  /// Skips the comments and the docstring at the start. A line with anything else on it stays.
+  /// Returns the lines after a file's leading comments and docstring. A line that also contains
+  /// code is kept.
   private static List<String> skipFileHeader(String path, List<String> lines) {
     boolean isPython = path.endsWith(".py") || path.endsWith(".pyi");
     boolean usesCStyleComments = C_STYLE_SOURCE_PATTERN.matcher(path).matches();

@@ -2,7 +2,8 @@ package org.asaman.proof.model;
 
 import java.util.Locale;
 
-/// The kind of a [VerificationFinding]. Reports name it by an id that never changes.
+/// The type of a [VerificationFinding]. Reports identify each type by a stable ID, such as
+/// `added-file`.
 public enum FindingType {
   ADDED_FILE(FindingCategory.NOT_IN_SDIST),
   CHANGED_FILE(FindingCategory.OTHER_CODE),
@@ -63,11 +64,11 @@ public enum FindingType {
   NOT_DECLARED_IN_COMMIT(FindingCategory.REQUIREMENTS),
   NOT_CHECKED(FindingCategory.OTHER_CODE),
   OTHER_BUILDER(FindingCategory.OTHER_CODE),
-  /// From a stored report that names no rule.
+  /// A finding loaded from a stored report that does not record the finding's type.
   UNNAMED(FindingCategory.OTHER_CODE);
 
-  /// The version of the rules. Raise it when they get stricter: stored results are then checked
-  /// again.
+  /// The version of the verification rules. Increment this number when the rules get stricter, so
+  /// that wheels with cached results are verified again.
   public static final int RULES_VERSION = 12;
 
   private final FindingCategory category;
@@ -80,12 +81,13 @@ public enum FindingType {
     return category;
   }
 
-  /// Whether it is about an archive's entries, and about no file's content.
+  /// Returns true if this type concerns permissions, empty directories or install paths, rather
+  /// than file content.
   public boolean isAboutArchiveStructure() {
     return this == EXECUTABLE_BIT || this == EMPTY_FOLDER || this == SHARED_DESTINATION;
   }
 
-  /// The id, such as `added-file`.
+  /// Returns the ID used in reports, such as `added-file`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -8,13 +8,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// What a comparison of a release with its repository found.
+/// The result of comparing a release with its Git repository.
 ///
-/// @param source empty if no repository is known
-/// @param problems what is wrong with the repository or the commit, or kept the check from running
-/// @param findings the files that the commit does not explain, or that could not be checked
-/// @param remarks what is worth knowing and fails nothing
-/// @param comparedFile the source distribution, or the wheel if there is none
+/// @param source the repository and commit; empty if no repository is known
+/// @param problems the problems with the repository or commit, including errors that prevented the
+///   comparison
+/// @param findings the files that do not match the commit or could not be checked
+/// @param remarks informational messages that do not fail the check
+/// @param comparedFile the sdist, or the wheel if the release has no sdist
 public record GitRepositoryCheckResult(
     Optional<SourceRevision> source,
     List<RepositoryProblem> problems,
@@ -22,10 +23,10 @@ public record GitRepositoryCheckResult(
     List<String> remarks,
     Optional<ComparedFile> comparedFile)
     implements SdistToCommitStageResult {
-  /// A file of the release.
+  /// The sdist or wheel that was compared with the commit.
   public record ComparedFile(String filename, String sha256) {}
 
-  /// The outcome, the best first.
+  /// The overall result of comparing a release with its repository, ordered from best to worst.
   public enum Status {
     VERIFIED,
     UNKNOWN,
@@ -37,7 +38,7 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// Who names the repository.
+  /// The source from which the URL of a release's repository was taken.
   public enum RepositoryUrlSource {
     SETTINGS,
     ATTESTATION,
@@ -50,10 +51,10 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// Where the release comes from, as far as that was found.
+  /// The Git repository of a release, with the commit, tag and branch if known.
   ///
-  /// @param repositoryUrl its address, without a login
-  /// @param subdirectory of the project in the repository; empty for the top
+  /// @param repositoryUrl the URL without credentials
+  /// @param subdirectory the project's directory in the repository; empty for the root
   public record SourceRevision(
       String repositoryUrl,
       RepositoryUrlSource urlSource,
@@ -61,7 +62,7 @@ public record GitRepositoryCheckResult(
       Optional<String> tag,
       Optional<String> branch,
       String subdirectory) {
-    /// Such as `URL at COMMIT (tag v1, branch main), from the metadata`.
+    /// Returns a description such as `URL at COMMIT (tag v1, branch main), named by the metadata`.
     public String describe() {
       String details =
           Stream.of(
@@ -84,8 +85,8 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// Why a release is not verified, apart from its files. Reports name it by an id that never
-  /// changes.
+  /// A reason why a release fails the repository check, other than differing files. Reports
+  /// identify each reason by a stable ID, such as `tag-moved`.
   public enum ProblemReason {
     OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
     NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
@@ -116,14 +117,16 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// A reason with its detail, such as an address or git's message. The detail may be empty.
+  /// A problem that prevents verifying a release against its repository.
+  ///
+  /// @param detail extra information, such as a URL or Git's error message; may be empty
   public record RepositoryProblem(ProblemReason reason, String detail) {
     public String describe() {
       return reason.description + (detail.isEmpty() ? "" : ": " + detail);
     }
   }
 
-  /// The outcome of a check that stopped before it chose a repository.
+  /// Creates the result of a check that failed before a repository was selected.
   public static GitRepositoryCheckResult ofEarlyFailure(ProblemReason reason, String detail) {
     return new GitRepositoryCheckResult(
         Optional.empty(),
@@ -145,7 +148,8 @@ public record GitRepositoryCheckResult(
         : Status.UNKNOWN;
   }
 
-  /// Whether a host did not answer. Such an outcome is never remembered.
+  /// Returns true if the repository or a submodule could not be fetched. Such a result is never
+  /// cached, because a retry may succeed.
   public boolean isTransientFailure() {
     return problems.stream()
         .anyMatch(problem ->
@@ -188,7 +192,8 @@ public record GitRepositoryCheckResult(
         comparedFile);
   }
 
-  /// The compared file; its parts are empty if there is none.
+  /// Returns the compared sdist or wheel, or a placeholder with empty strings if no file was
+  /// compared.
   public ComparedFile comparedFileOrEmpty() {
     return comparedFile.orElse(new ComparedFile("", ""));
   }
@@ -205,7 +210,8 @@ public record GitRepositoryCheckResult(
         .toList();
   }
 
-  /// Every file that keeps the release from being verified, the worst first.
+  /// Returns the findings that prevent verification: first the differing files, then the files that
+  /// could not be checked.
   public List<VerificationFinding> blockingFindings() {
     return Stream.concat(mismatchFindings().stream(), uncheckedFileFindings().stream()).toList();
   }

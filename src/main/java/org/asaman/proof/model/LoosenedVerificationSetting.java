@@ -3,15 +3,15 @@ package org.asaman.proof.model;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.asaman.formats.config.BooleanVerificationSetting;
 
-/// An exception or a setting that a change adds or loosens. It is for the reviewer, and fails no
-/// run.
+/// A settings change that weakens verification, such as a new allow entry. The change is shown to
+/// reviewers but never fails a run.
 ///
-/// @param subject the package or builder that it is about, or empty
-/// @param before the earlier value, or empty
-/// @param after today's value, or empty
+/// @param subject the affected package or trusted builder; may be empty
+/// @param before the old value; may be empty
+/// @param after the new value; may be empty
 public record LoosenedVerificationSetting(
     Kind kind, String file, String subject, String before, String after) {
-  /// What changed.
+  /// The kind of settings change, with an ID for JSON and a description for text output.
   public record Kind(@JsonValue String id, String description) {
     public static final Kind ALLOW_ENTRY = new Kind("exception", "new exception");
     public static final Kind ACCEPTED_FINDING = new Kind("accepted", "newly accepted for");

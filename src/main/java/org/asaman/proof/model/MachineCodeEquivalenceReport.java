@@ -8,15 +8,16 @@ import java.util.Optional;
 import org.asaman.proof.machine.ElfEquivalenceResult;
 import org.asaman.proof.machine.PublishedOrRebuilt;
 
-/// How far the machine code of one file is proven.
+/// The result of trying to prove that a published binary is equivalent to the rebuilt binary.
 ///
-/// @param cause why it is not; empty if it is
-/// @param where the function, section or field that the cause is about
-/// @param side the file that could not be read, if that is the cause
-/// @param rewritten how many of the equal functions do the same with other instructions
-/// @param functions how many the rebuilt file has: the project's own code
-/// @param additional how many functions only the published file has
-/// @param libraries known libraries that only the published file contains
+/// @param cause the reason why the proof failed; empty on success
+/// @param where the function, section or field at which the proof failed
+/// @param side the binary that could not be read, if any
+/// @param equal the number of equivalent functions
+/// @param rewritten the number of equivalent functions that use different instructions
+/// @param functions the number of functions in the rebuilt binary, which are the project's own code
+/// @param additional the number of functions found only in the published binary
+/// @param libraries the known libraries found only in the published binary
 public record MachineCodeEquivalenceReport(
     Optional<ElfEquivalenceResult.Cause> cause,
     String where,
@@ -30,7 +31,8 @@ public record MachineCodeEquivalenceReport(
       "only machine code for x86-64 Linux can be proven";
   public static final String FUNCTION_LOCATION_PREFIX = "function ";
 
-  /// One report for several files, with the first cause.
+  /// Merges the reports of several binaries by adding their counts and keeping the first failure
+  /// cause.
   public static MachineCodeEquivalenceReport merge(List<MachineCodeEquivalenceReport> reports) {
     MachineCodeEquivalenceReport primaryReport =
         reports.stream()

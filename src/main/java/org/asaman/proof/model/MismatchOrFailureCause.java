@@ -2,8 +2,8 @@ package org.asaman.proof.model;
 
 import java.util.Locale;
 
-/// Why the bytes of a published wheel are not those that its source distribution gives; causes in
-/// contents come before those in the archive.
+/// A reason why a published wheel differs from its rebuild or could not be verified. Causes in file
+/// contents are declared before causes in the zip format.
 public enum MismatchOrFailureCause {
   LINE_ENDINGS("line endings differ: the wheel or the source distribution was made on Windows"),
   VERSION_FILE("a file with the version was generated from the project's repository"),
@@ -56,7 +56,7 @@ public enum MismatchOrFailureCause {
     return description;
   }
 
-  /// As reports have it, such as `version-file`.
+  /// Returns the ID used in reports, such as `version-file`.
   @Override
   public String toString() {
     return this == SCREENED_ONLY ? "not-run" : name().toLowerCase(Locale.ROOT).replace('_', '-');

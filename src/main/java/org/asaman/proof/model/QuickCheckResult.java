@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// What a comparison of a wheel with its sdist found, without a build.
+/// The result of the quick check, which compares a wheel with its sdist without building.
 ///
-/// @param findings what the sdist does not explain
-/// @param memberSources one for each file of the wheel
-/// @param hasDynamicFileList whether code decides what a build installs, so that the list of files
-///   is not exact
-/// @param buildHook the file or plug-in of the sdist that may write files
+/// @param findings the differences between the wheel and the sdist
+/// @param memberSources the source of each file in the wheel
+/// @param hasDynamicFileList true if build code chooses the installed files, so the file list
+///   cannot be predicted exactly
+/// @param buildHook the build script or plugin that may generate files
 public record QuickCheckResult(
     List<VerificationFinding> findings,
     List<WheelMemberSource> memberSources,
@@ -36,7 +36,8 @@ public record QuickCheckResult(
         findings, memberSources, hasMachineCode, hasDynamicFileList, newBuildHook);
   }
 
-  /// Whether the sdist explains everything but machine code and inert files.
+  /// Returns true if the wheel has at most harmless differences from the sdist. The content of
+  /// machine code is not checked.
   public boolean isExplainedBySdist() {
     return findings.stream().allMatch(VerificationFinding::isNote);
   }

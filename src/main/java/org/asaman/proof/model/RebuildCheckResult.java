@@ -2,12 +2,12 @@ package org.asaman.proof.model;
 
 import java.util.List;
 
-/// How the wheel compares with a trusted one: a rebuild here or by a trusted builder, or the file
-/// that the index or the user's folder has.
+/// The result of comparing a wheel with a reference wheel. The reference is a local rebuild, a
+/// trusted builder's rebuild, or a file from the index or the user's wheel directory.
 ///
-/// @param summary the line that is signed with the result
-/// @param passesWithNotes whether it passes only with notes. A server's list has this fact without
-///   the findings
+/// @param summary a one-line description, which is included in signed results
+/// @param passesWithNotes true if the wheel passes despite harmless differences; stored separately
+///   because server listings omit the findings
 public record RebuildCheckResult(
     WheelMatchLevel matchLevel,
     String summary,
@@ -17,7 +17,8 @@ public record RebuildCheckResult(
     List<String> remarks,
     List<VerificationFinding> findings)
     implements WheelToSdistStageResult {
-  /// A match, once the rebuilt wheel has the published timestamps.
+  /// Creates the result for a rebuilt wheel that is identical to the published wheel except for
+  /// file timestamps.
   public static RebuildCheckResult ofMatchExceptTimestamps(
       List<MismatchOrFailureCause> causes,
       List<String> remarks,

@@ -10,9 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.requirements.Release;
 
-/// Words results and findings. Signed statements and the server store these words too.
+/// Formats verification results and findings as one-line messages. The messages are also stored in
+/// signed attestations and by the server.
 public final class ResultAndFindingFormatter {
-  /// What the processor runs and reads; all else tells of the making.
+  /// The ELF sections that hold the code and data used at run time, as opposed to build
+  /// information.
   private static final Set<String> RUNTIME_ELF_SECTIONS =
       Set.of(".text", ".rodata", ".data", ".init", ".fini", ".init_array", ".fini_array", ".plt");
 
@@ -21,7 +23,8 @@ public final class ResultAndFindingFormatter {
 
   private ResultAndFindingFormatter() {}
 
-  /// Said of a match that has the published files' own times.
+  /// The summary for a rebuilt wheel that matches after the published timestamps are copied into
+  /// it.
   static final String TIMESTAMPS_COPIED_SUMMARY = "except for timestamps";
 
   public static final String OTHER_COMPILER_SUMMARY =
@@ -31,7 +34,7 @@ public final class ResultAndFindingFormatter {
     return (hasNotes ? "passes with notes; otherwise " : "") + summary;
   }
 
-  /// What to look at, in one line.
+  /// Returns a one-line summary of a verification result, or an empty string if the wheel matches.
   static String formatSummary(
       Release release,
       WheelMatchLevel matchLevel,
@@ -63,7 +66,8 @@ public final class ResultAndFindingFormatter {
     };
   }
 
-  /// The first finding, and how many more make the wheel differ.
+  /// Describes the first finding and appends the number of further differing files. The list must
+  /// be sorted with the most serious finding first.
   public static String summarizeWorstFinding(List<VerificationFinding> findings) {
     long mismatchCount = findings.stream().filter(finding -> finding.isMismatch()).count();
     if (VerificationFinding.isProvenExceptBundledLibraries(findings) && mismatchCount > 0) {
@@ -77,14 +81,15 @@ public final class ResultAndFindingFormatter {
         + formatMoreFilesSuffix(mismatchCount - 1);
   }
 
-  /// Says after a file's name how many more there are.
+  /// Returns a suffix such as ` (and 2 more files)`, or an empty string if `fileCount` is not
+  /// positive.
   public static String formatMoreFilesSuffix(long fileCount) {
     return fileCount < 1
         ? ""
         : " (and " + fileCount + (fileCount == 1 ? " more file)" : " more files)");
   }
 
-  /// What differs in a member, in one line.
+  /// Returns a phrase to print after the file's path, such as `is not in the source distribution`.
   public static String describeFinding(VerificationFinding finding) {
     return describeByType(finding)
         + finding.machineCodeReport().map(report -> "; " + report.describe()).orElse("");

@@ -1,5 +1,5 @@
 package org.asaman.proof.model;
 
-/// The link from the commit to the sdist.
+/// The result of comparing an sdist with its Git commit.
 public sealed interface SdistToCommitStageResult extends VerificationStageResult
     permits GitRepositoryCheckResult, CheckNotRunResult {}

@@ -2,8 +2,8 @@ package org.asaman.proof.model;
 
 import java.util.List;
 
-/// The earlier state that a run left out, and what was loosened since then.
+/// The verification settings that became less strict since the baseline given with `--since`.
 ///
-/// @param reference a git revision or a file, as the user named it
+/// @param reference the baseline as the user typed it: a Git revision or a file
 public record SettingsLoosenedSinceBaseline(
     String reference, List<LoosenedVerificationSetting> settings) {}

@@ -13,19 +13,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.TrustedBuildersConfig;
 
-/// What builders say of one wheel, and how many of them must agree.
+/// The rebuild results that trusted builders reported for one wheel.
 ///
-/// @param require the worst result with which a builder agrees
+/// @param quorum the number of builders that must confirm the wheel
+/// @param require the worst match level that counts as a confirmation
 public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote> votes) {
-  /// What one builder says.
+  /// The rebuild result that one trusted builder reported for a wheel.
   ///
-  /// @param result of the builder's own rebuild; empty if there is no evidence that counts
-  /// @param what differs, or why the evidence does not count
-  /// @param statement what the builder signed
-  /// @param other the wheel that the builder got instead of this one
-  /// @param causes what the result needs: the published timestamps, or the weaker proof of machine
-  ///   code
-  /// @param refused whether there is evidence that does not count
+  /// @param result the match level of the builder's rebuild; empty without a valid attestation
+  /// @param what a description of the difference, or the reason for rejecting the attestation
+  /// @param statement the attestation that the builder signed
+  /// @param other the builder's wheel, if different from the wheel being verified
+  /// @param causes caveats of the result: copied timestamps, or equivalent machine code with
+  ///   different instructions
+  /// @param refused true if the builder's attestation was rejected
   public record Vote(
       String builder,
       Optional<WheelMatchLevel> result,
@@ -36,10 +37,11 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
           List<MismatchOrFailureCause> causes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
 
-  /// A file of an evidence folder, by its path there.
+  /// A file in a builder's attestation directory. The path is relative to that directory.
   public record AttestationStoreFile(String path, String sha256) {}
 
-  /// A rebuild here counts like that of any builder.
+  /// Returns a copy with one more vote for the local rebuild, which counts like the vote of any
+  /// trusted builder.
   public TrustedBuilderVotes withLocalVote(WheelMatchLevel localMatchLevel, String summary) {
     Vote localVote =
         new Vote(
@@ -58,7 +60,7 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
     return vote.result().filter(matchLevel -> matchLevel.compareTo(require) <= 0).isPresent();
   }
 
-  /// Those who agree, the best results first.
+  /// Returns the votes that confirm the wheel, with the best match level first.
   public List<Vote> confirmingVotes() {
     return votes.stream()
         .filter(this::confirmsWheel)
@@ -66,13 +68,14 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
         .toList();
   }
 
-  /// Whether a rebuild on this machine is among them.
+  /// Returns true if one of the votes comes from a rebuild on this machine.
   public boolean includesLocalRebuild() {
     return votes.stream()
         .anyMatch(vote -> vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
   }
 
-  /// How many agree, and what the others say. What came of a rebuild here is shown anyway.
+  /// Returns a summary such as `confirmed by 1 of 2 builders (alice)`, followed by the reasons of
+  /// builders that disagree. A local mismatch is omitted, because reports show it separately.
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
@@ -89,7 +92,8 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
     return text.toString();
   }
 
-  /// What is said against the wheel, and by whom.
+  /// Maps each reason for not confirming the wheel to the comma-separated names of the builders
+  /// with that reason. The local rebuild is excluded.
   public SortedMap<String, String> groupDissentersByReason() {
     return groupDissentersByReason(_ -> true);
   }
@@ -113,7 +117,8 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
     return confirmingVotes().size() >= quorum;
   }
 
-  /// Whether enough others signed that the wheel matches its source.
+  /// Returns true if the wheel was not rebuilt locally, and a quorum of builders signed a result of
+  /// `EQUIVALENT` or better.
   public boolean wasReproducedByOthers() {
     return !includesLocalRebuild()
         && votes.stream()
@@ -126,7 +131,8 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
             >= quorum;
   }
 
-  /// The best result that as many builders as must agree can vouch for.
+  /// Returns the best match level that at least `quorum` builders reached, or `UNKNOWN` if too few
+  /// builders reported a result.
   public WheelMatchLevel quorumMatchLevel() {
     return votes.stream()
         .flatMap(vote -> vote.result().stream())
@@ -136,7 +142,8 @@ public record TrustedBuilderVotes(int quorum, WheelMatchLevel require, List<Vote
         .orElse(WheelMatchLevel.UNKNOWN);
   }
 
-  /// What the trusted builders signed.
+  /// Converts the builders' votes into a single result for the comparison of the wheel with its
+  /// sdist.
   public WheelToSdistStageResult toStageResult() {
     if (quorumMatchLevel() == WheelMatchLevel.MATCH
         && hasConfirmingVoteWithCause(MismatchOrFailureCause.CLOCK)) {

@@ -6,12 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
-/// What a run was for, and what it did not verify.
+/// The scope of a verification run, including the packages and files that were skipped.
 ///
-/// @param pythonVersion the version of the interpreter that the wheels are for
-/// @param hasNoDependencies whether the input is valid and names no package at all
-/// @param wheelDirectory what an environment was compared with, in place of any source
-/// @param isQuickCheck whether the run built nothing
+/// @param pythonVersion the Python version for which the wheels were selected
+/// @param hasNoDependencies true if the input is valid but lists no packages
+/// @param wheelDirectory the directory of wheels that a virtual environment was compared with,
+///   instead of with source code
+/// @param isQuickCheck true if the run compared files without building
 public record VerificationCoverage(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,
@@ -57,9 +58,9 @@ public record VerificationCoverage(
         .toList();
   }
 
-  /// A file or package that the input permits and that was not verified.
+  /// A file or package that was not verified, with the reason for skipping it.
   public record SkippedItem(SkipReason reason, String name) {
-    /// The normalised name of its package.
+    /// Returns the normalized package name, extracted from the skipped file name or requirement.
     public String normalizedName() {
       return ProjectName.normalize(
           name.replaceFirst("[^\\w.-].*", "")
@@ -69,51 +70,56 @@ public record VerificationCoverage(
     }
   }
 
-  /// Why something was left out.
+  /// The reason why a file or package was not verified.
   public enum SkipReason {
-    /// A wheel that no installer takes for this Python and machine.
+    /// A wheel that is incompatible with the target Python version or platform.
     PLATFORM,
-    /// A variant of a wheel, which installers take only on request.
+    /// A wheel variant, which installers select only on request.
     VARIANT,
-    /// A wheel that `--wheels` excludes.
+    /// A wheel that the `--wheels` option excludes.
     KIND,
-    /// A wheel that the installer never takes, because of `no-binary`.
+    /// A wheel that is never installed because of the installer's `no-binary` setting.
     NO_BINARY,
-    /// pip or setuptools, as a new environment has them.
+    /// A seed package (pip or setuptools) that was installed when the virtual environment was
+    /// created.
     SEED,
-    /// A package whose marker excludes this Python or machine.
+    /// A package whose environment marker excludes the target Python version or platform.
     MARKER,
-    /// A package that only a dependency group needs that is not selected.
+    /// A package required only by an unselected dependency group.
     GROUP,
-    /// A package that only an extra needs that is not selected.
+    /// A package required only by an unselected extra.
     EXTRA,
-    /// A package that a wheel needs and the requirements files do not list.
+    /// A transitive dependency that the requirements files do not list.
     UNLISTED,
-    /// A package whose files were all there before `--since`.
+    /// A package with no new files since the `--since` baseline.
     UNCHANGED,
-    /// Such a wheel of a package that also has new files.
+    /// A wheel that is unchanged since the `--since` baseline, although its package has other new
+    /// files.
     UNCHANGED_WHEEL,
-    /// The user's own project, in a requirements file or a virtual environment.
+    /// The user's own project, listed in a requirements file or installed in a virtual environment.
     OWN_PROJECT,
-    /// A further source distribution that the input permits. The wheels were compared with another.
+    /// An additional sdist that the lock or requirements file permits, besides the sdist that the
+    /// wheels were compared with.
     SDIST,
-    /// A hash without a file name that no configured index has a file for.
+    /// A locked hash that has no file name and matches no file on the configured indexes.
     HASH,
-    /// An environment whose project has no lock to compare its versions with.
+    /// A virtual environment whose package versions were not checked, because the project has no
+    /// lock file.
     NO_LOCK,
-    /// A script that a shell runs to activate an environment.
+    /// A shell script that activates a virtual environment.
     ACTIVATION_SCRIPT,
-    /// A program in `Scripts` that starts Python or an entry point.
+    /// A Windows executable in `Scripts` that launches Python or an entry point.
     WINDOWS_LAUNCHER,
-    /// Installed machine code that the user's own project declares.
+    /// An installed native binary that the user's own project declares as a build output.
     OWN_MACHINE_CODE,
     /// Bytecode that only pytest loads.
     PYTEST_BYTECODE,
-    /// A file such as `.DS_Store`.
+    /// A file created by a desktop file manager, such as `.DS_Store`.
     FILE_MANAGER,
-    /// A folder outside the environment that a wheel's `.pth` file adds to the path.
+    /// A directory outside the virtual environment that a wheel's `.pth` file adds to `sys.path`.
     OUTSIDE_PATH,
-    /// A file of an environment that is in no folder of modules or commands, such as a C header.
+    /// A file in a virtual environment that is outside the module and script directories, such as a
+    /// C header.
     NOT_IMPORTED;
 
     @Override

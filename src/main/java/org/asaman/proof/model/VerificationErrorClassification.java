@@ -8,12 +8,15 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
-/// What a problem with one release means for its result.
+/// Classifies an error that occurred while verifying a release, so that the error can be reported
+/// as the release's result.
 ///
-/// @param isIntegrityFailure whether a file is not the one that the input or the index lists
+/// @param isIntegrityFailure true if a file has the wrong hash or is an invalid wheel
 public record VerificationErrorClassification(
     MismatchOrFailureCause cause, boolean isIntegrityFailure) {
-  /// Throws the problem if it says nothing about the release.
+  /// Classifies a problem that occurred while verifying a release.
+  ///
+  /// @throws AsamanException if the problem is not specific to the release
   public static VerificationErrorClassification classify(Problem problem) {
     MismatchOrFailureCause cause =
         switch (problem) {
@@ -41,8 +44,8 @@ public record VerificationErrorClassification(
         cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
   }
 
-  /// Makes any fault in the check of one release a problem of that release, so that the run goes
-  /// on.
+  /// Converts an exception into a [Problem] of one release, so that the run can continue with other
+  /// releases. Cancellations and machine setup errors are rethrown.
   public static Problem toReleaseProblem(Release release, Throwable error) {
     return switch (error) {
       case MachineSetupException setupError -> throw setupError;
@@ -59,7 +62,7 @@ public record VerificationErrorClassification(
     };
   }
 
-  /// The result of a release none of whose wheels could be looked at.
+  /// Creates the result for a release whose wheels could not be inspected because of this error.
   public WheelVerificationResult toVerificationResult(Release release, List<String> remarks) {
     WheelMatchLevel matchLevel =
         isIntegrityFailure ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;

@@ -7,16 +7,18 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.model.ArchiveDifference.Kind;
 
-/// One thing that a check found in a file of a wheel. [ResultAndFindingFormatter] words it.
+/// A difference between a published file and its reference: the rebuilt wheel, the sdist or the
+/// commit. [ResultAndFindingFormatter] formats findings for display.
 ///
-/// @param category that of the rule, or what a stored report says
-/// @param path the path of the file; empty for the archive itself
-/// @param existsInPublished whether the published archive has the file
-/// @param existsInReference whether the trusted side has it: the rebuilt wheel, the sdist or the
-///   commit
-/// @param differences between the published file (left) and the expected one (right)
-/// @param machineCodeReport what `--machine-code` found
-/// @param fingerprint empty for a harmless difference, and in what earlier versions stored
+/// @param category the severity, which defaults to the category of `type`
+/// @param path the path of the file; empty if the finding concerns the whole archive
+/// @param existsInPublished true if the published archive contains the file
+/// @param existsInReference true if the reference contains the file
+/// @param differences the differences between the published file (left) and the reference file
+///   (right)
+/// @param machineCodeReport the result of the `--machine-code` comparison
+/// @param fingerprint the file's hashes; empty for harmless differences and in reports from older
+///   asaman versions
 public record VerificationFinding(
     FindingType type,
     FindingCategory category,
@@ -28,8 +30,8 @@ public record VerificationFinding(
     Optional<FileTextExcerpt> excerpt,
     Optional<MachineCodeEquivalenceReport> machineCodeReport,
     Optional<FindingFingerprint> fingerprint) {
-  /// What makes a wheel differ comes first, by what it can do. A changed line is easier to miss
-  /// than an added file, so it comes before.
+  /// Orders findings by worst match level, then by execution risk. Modified files come before added
+  /// files, because a changed line is easier to overlook.
   public static final Comparator<VerificationFinding> WORST_FIRST =
       Comparator.comparing((VerificationFinding finding) -> finding.category().matchLevel())
           .reversed()
@@ -60,12 +62,13 @@ public record VerificationFinding(
         Optional.empty());
   }
 
-  /// A finding in a published file that was compared with no other.
+  /// Creates a finding for a published file that has no counterpart to compare with.
   public static VerificationFinding of(FindingType type, String path) {
     return new VerificationFinding(type, path, true, false, List.of());
   }
 
-  /// The same as a note, which fails only a strict check.
+  /// Returns a copy downgraded to an informational note, which fails verification only under strict
+  /// settings.
   public VerificationFinding asNote() {
     return withTypeAndCategory(type, FindingCategory.INERT);
   }
@@ -74,12 +77,13 @@ public record VerificationFinding(
     return category == FindingCategory.INERT;
   }
 
-  /// Whether it makes a wheel differ.
+  /// Returns true if this finding is serious enough to give the wheel the result `DIFFERS`.
   public boolean isMismatch() {
     return category.matchLevel() == WheelMatchLevel.DIFFERS;
   }
 
-  /// A note as the difference that it is, whichever rule explains it.
+  /// Converts an informational note into a finding that fails verification. Returns any other
+  /// finding unchanged.
   public VerificationFinding escalateNote() {
     if (!isNote()) {
       return this;
@@ -95,15 +99,16 @@ public record VerificationFinding(
             : fallbackCategory);
   }
 
-  /// A note as if the rule that explains it were the last word. That guides the search for a
-  /// recipe, and decides no result.
+  /// Converts an informational note into a regular finding if the note's type is harmless. Used
+  /// only while searching for build settings that reproduce a wheel, never for the final result.
   public VerificationFinding treatNoteAsHarmless() {
     return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
   }
 
-  /// The same under another rule. A note stays one.
+  /// Returns a copy with the given type and that type's category. An informational note keeps its
+  /// current category.
   public VerificationFinding withType(FindingType newType) {
     return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }
@@ -179,7 +184,7 @@ public record VerificationFinding(
         fingerprint);
   }
 
-  /// The same file with only these lines to show.
+  /// Returns a copy with the given differences and without the file excerpt.
   public VerificationFinding withOnlyDifferences(List<ArchiveDifference> newDifferences) {
     return new VerificationFinding(
         type,
@@ -194,7 +199,8 @@ public record VerificationFinding(
         fingerprint);
   }
 
-  /// Adds what the comparison of functions found.
+  /// Returns a copy that includes the result of the machine code comparison and the disassembly of
+  /// the differing functions.
   public VerificationFinding withMachineCodeReport(
       MachineCodeEquivalenceReport report, List<ArchiveDifference> disassemblyDiffs) {
     List<ArchiveDifference> allDifferences =
@@ -213,17 +219,20 @@ public record VerificationFinding(
         fingerprint);
   }
 
-  /// Whether both wheels have the file, with machine code that is not proven equivalent.
+  /// Returns true if both wheels contain this binary, but the two versions are not proven
+  /// equivalent.
   public boolean isUnprovenMachineCode() {
     return type == FindingType.MACHINE_CODE || type == FindingType.OTHER_COMPILER;
   }
 
-  /// Whether it is a library that auditwheel added, and makes the wheel differ.
+  /// Returns true if this finding reports a shared library that auditwheel bundled into the wheel
+  /// after the build.
   public boolean isBundledLibrary() {
     return category == FindingCategory.GRAFTED;
   }
 
-  /// Whether all machine code is proven, and nothing makes the wheel differ but bundled libraries.
+  /// Returns true if the project's machine code is proven equivalent to the rebuild, and any
+  /// remaining mismatches are bundled libraries.
   public static boolean isProvenExceptBundledLibraries(List<VerificationFinding> findings) {
     return findings.stream().anyMatch(finding -> finding.category == FindingCategory.EQUIVALENT)
         && findings.stream()
@@ -238,7 +247,8 @@ public record VerificationFinding(
         .toList();
   }
 
-  /// What the difference can do. Missing files and harmless differences run nothing.
+  /// Returns the execution risk of the differing file. Missing files and harmless differences are
+  /// rated `DATA`, because they add no code.
   public FileExecutionRisk executionRisk() {
     if (!existsInPublished || category.matchLevel() == WheelMatchLevel.REPACKED) {
       return FileExecutionRisk.DATA;
@@ -263,7 +273,8 @@ public record VerificationFinding(
             .isPresent();
   }
 
-  /// Whether both sides have the file, with other content.
+  /// Returns true if this finding reports a file with changed content, rather than an added or
+  /// missing file.
   public boolean isModifiedFile() {
     return type == FindingType.CHANGED_FILE
         || type == FindingType.CHANGED_SINCE_COMMIT
@@ -272,23 +283,22 @@ public record VerificationFinding(
         || (type == FindingType.NOT_BUILT_FROM_COMMIT && existsInPublished && existsInReference);
   }
 
-  /// Whether something that is installed differs, beside what `.dist-info` tells.
   public boolean isFileOutsideDistInfo() {
     return !path.isEmpty() && !isDistInfoPath(path);
   }
 
-  /// Whether a file describes the package, and is none of its own.
+  /// Returns true if the path is inside a wheel's `.dist-info` directory.
   public static boolean isDistInfoPath(String path) {
     return path.matches("[^/]+\\.dist-info/.*");
   }
 
-  /// What only one side has, a line each: `-` before what the published wheel has, `+` before what
-  /// the expected one has.
+  /// Returns the changed lines of the given differences. Lines of the published file start with
+  /// `-`, and lines of the expected file start with `+`.
   public static List<String> toDiffLines(List<ArchiveDifference> differences) {
     return differences.stream().flatMap(VerificationFinding::toDiffLines).toList();
   }
 
-  /// The first line that only the published wheel has.
+  /// Returns the first non-blank line that appears only in the published file.
   public static Optional<String> findFirstAddedLine(List<ArchiveDifference> differences) {
     return toDiffLines(differences).stream()
         .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())

@@ -3,15 +3,16 @@ package org.asaman.proof.model;
 import java.util.List;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// What the check of one link found. Whether that is good enough is for the policy to say.
+/// The result of one comparison: a wheel with its sdist, or an sdist with its commit. The
+/// verification policy decides separately whether the result passes.
 public sealed interface VerificationStageResult
     permits WheelToSdistStageResult, SdistToCommitStageResult {
   VerificationResultLabel label();
 
-  /// What to look at, in one line.
+  /// Returns a one-line summary of the result.
   String summary();
 
-  /// The worst first, with the notes.
+  /// Returns all findings, including informational notes, with the most serious first.
   List<VerificationFinding> findings();
 
   default List<VerificationFinding> notes() {

@@ -2,14 +2,16 @@ package org.asaman.proof.model;
 
 import java.util.List;
 
-/// What a check counts against a wheel, for its own results and for signed ones.
+/// Controls whether minor differences fail verification. Applies both to local results and to
+/// results signed by trusted builders.
 public enum VerificationStrictness {
   DEFAULT(0),
-  /// For all who require a better result than the default. Before rules 8, a rule could overrule a
-  /// build without a note.
+  /// Treats informational notes as failures; used when the user requires a better match level than
+  /// the default. Results from rule versions before 8 are not trusted, because they may omit notes.
   NOTES_FAIL(8),
-  /// `--strict`, which also fails the weaker proofs of machine code. Before rules 12, a release
-  /// could go around the comparison.
+  /// The `--strict` mode, which fails on informational notes and on machine code that is equivalent
+  /// but uses different instructions. Results from rule versions before 12 are not trusted, because
+  /// a release could bypass those rules.
   STRICT(12);
 
   private final int minRulesVersion;
@@ -18,12 +20,14 @@ public enum VerificationStrictness {
     this.minRulesVersion = minRulesVersion;
   }
 
-  /// The result that counts.
+  /// Returns `DIFFERS` if the wheel has informational notes and this strictness treats notes as
+  /// failures. Otherwise returns `levelIgnoringNotes`.
   public WheelMatchLevel effectiveMatchLevel(WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
     return hasNotes && this != DEFAULT ? WheelMatchLevel.DIFFERS : levelIgnoringNotes;
   }
 
-  /// The same for a whole result. Each note that counts becomes a finding.
+  /// Returns the result with all informational notes converted into failing findings. `DEFAULT`
+  /// returns the result unchanged.
   public WheelVerificationResult apply(WheelVerificationResult originalResult) {
     WheelVerificationResult escalatedResult =
         this == DEFAULT
@@ -59,7 +63,8 @@ public enum VerificationStrictness {
         && stageResult.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
   }
 
-  /// Whether these rules reported all that counts here.
+  /// Returns true if results produced with the given [FindingType#RULES_VERSION] are recent enough
+  /// for this strictness.
   public boolean trustsRulesVersion(int rulesVersion) {
     return rulesVersion >= minRulesVersion;
   }

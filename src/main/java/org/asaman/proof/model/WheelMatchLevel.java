@@ -5,22 +5,26 @@ import java.util.List;
 import java.util.Locale;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// Whether a wheel is what its source distribution gives, from the best answer.
+/// Describes how closely a published wheel matches the wheel rebuilt from its sdist. The levels are
+/// ordered from best to worst.
 public enum WheelMatchLevel {
-  /// The same bytes, or the same once the times of files are copied.
+  /// The published and rebuilt wheels are byte-identical, except possibly for file timestamps.
   MATCH,
-  /// All that is installed is the same, with the same dependencies and entry points.
+  /// The wheel archives differ, but the installed files, dependencies and entry points are
+  /// identical.
   REPACKED,
-  /// The same but for machine code that is proven to have the same instructions and data.
+  /// The installed files differ only in machine code that is proven to have the same instructions
+  /// and data.
   EQUIVALENT,
-  /// The same but for machine code from another compiler, of which all that can be seen agrees.
+  /// The installed files differ only in machine code from a different compiler. Nothing suspicious
+  /// was found, but the code is not proven equivalent.
   COMPILED,
-  /// Something that is installed is not what the source gives.
+  /// The wheel installs content that does not match the source.
   DIFFERS,
-  /// Nothing could be rebuilt.
+  /// The wheel could not be rebuilt.
   UNKNOWN;
 
-  /// The one step from the differences of a rebuild to its result: the worst one decides.
+  /// Returns the match level of a rebuild, as determined by the most serious finding.
   public static WheelMatchLevel ofRebuild(
       ByteForByteMatchStatus byteMatchStatus, List<VerificationFinding> findings) {
     WheelMatchLevel worstLevel =
@@ -43,7 +47,8 @@ public enum WheelMatchLevel {
     return compareTo(other) <= 0;
   }
 
-  /// What those get who did not ask for a proof of machine code.
+  /// Downgrades `EQUIVALENT` to `COMPILED`, for runs without `--machine-code`. Other levels are
+  /// unchanged.
   public WheelMatchLevel withoutMachineCodeProof() {
     return this == EQUIVALENT ? COMPILED : this;
   }
@@ -52,12 +57,12 @@ public enum WheelMatchLevel {
     return valueOf(label.name());
   }
 
-  /// Reads what [#toString] gives.
+  /// Parses a level name such as `repacked`, as returned by [#toString].
   public static WheelMatchLevel parse(String label) {
     return valueOf(label.toUpperCase(Locale.ROOT));
   }
 
-  /// As it is shown and written.
+  /// Returns the lowercase name used in reports, such as `repacked`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

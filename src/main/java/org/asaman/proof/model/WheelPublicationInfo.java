@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Version;
 
-/// What the index says of a wheel, and of the releases before it.
+/// Information from the package index about a wheel and earlier releases of its package.
 ///
-/// @param yankReason the index's reason, which may be empty
-/// @param lastVersionWithSdist of a release without a source distribution: the last one that had
-///   one
-/// @param newCapabilities what it can do that the release before `--since` could not
+/// @param yankReason present if the wheel is yanked; may be an empty string
+/// @param lastVersionWithSdist the latest earlier version with an sdist, if this release has no
+///   sdist
+/// @param newCapabilities capabilities, such as a new entry point, that the release at the
+///   `--since` baseline lacked
 public record WheelPublicationInfo(
     Status status,
     Optional<WheelPublisherIdentity> publisher,
@@ -26,12 +27,12 @@ public record WheelPublicationInfo(
   public static final WheelPublicationInfo INDEX_NOT_QUERIED =
       new WheelPublicationInfo(Status.NOT_ASKED, Optional.empty(), Optional.empty());
 
-  /// Whether the wheel is the file that the index has under its name.
+  /// Indicates whether a wheel is identical to the file of the same name on the package index.
   public enum Status {
     PUBLISHED,
-    /// It is another file, or was changed after installation.
+    /// The wheel differs from the file on the index, or was modified after installation.
     ALTERED,
-    /// It is the user's own release, before the upload.
+    /// The wheel belongs to the user's own release, which has not been uploaded yet.
     NOT_YET,
     NOT_ASKED
   }
@@ -52,9 +53,10 @@ public record WheelPublicationInfo(
         status, publisher, uploadTime, yankReason, version, newCapabilities);
   }
 
-  /// The remark on a wheel that is not the index's.
+  /// Returns the message for a wheel that does not match the package index.
   ///
-  /// @param publishedSha256 the SHA-256 of the index's wheel of that name
+  /// @param publishedSha256 the hash of the index's wheel with the same file name; empty if there
+  ///   is no such wheel
   public static String formatMismatchMessage(Optional<String> publishedSha256) {
     return publishedSha256
         .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)

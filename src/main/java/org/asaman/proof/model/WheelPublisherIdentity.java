@@ -1,9 +1,9 @@
 package org.asaman.proof.model;
 
-/// Who published a wheel, as the index says (PEP 740). Nothing of it is verified here.
+/// The publisher of a wheel, as reported by the index (PEP 740). asaman does not verify this claim.
 ///
-/// @param name such as `GitHub psf/requests`; empty if the index names nobody
-/// @param before who published the release before, if that was somebody else
+/// @param name the publisher, such as `GitHub psf/requests`; empty if the index reports none
+/// @param before the publisher of the previous release; empty if the publisher has not changed
 public record WheelPublisherIdentity(String name, String before) {
   public boolean hasChanged() {
     return !before.isEmpty();

@@ -5,10 +5,11 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 
-/// The link from the sdist to the wheel.
+/// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistStageResult extends VerificationStageResult
     permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
-  /// A [CheckNotRunResult] for `unknown`, and else a [RebuildCheckResult].
+  /// Creates a [CheckNotRunResult] if the match level is `UNKNOWN`, and a [RebuildCheckResult]
+  /// otherwise.
   static WheelToSdistStageResult of(
       WheelMatchLevel matchLevel,
       String summary,
@@ -31,7 +32,8 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
     return of(matchLevel, summary, List.of(), List.of(), List.of());
   }
 
-  /// The same, with the summary that follows from the rest.
+  /// Creates a result whose summary is generated from the match level, causes, remarks and
+  /// findings.
   static WheelToSdistStageResult of(
       Release release,
       WheelMatchLevel matchLevel,
@@ -49,7 +51,7 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
         findings);
   }
 
-  /// What the differences of a rebuild come to.
+  /// Creates a result from the differences between the published wheel and the rebuilt wheel.
   static WheelToSdistStageResult ofRebuild(
       Release release,
       ByteForByteMatchStatus byteMatchStatus,
@@ -93,7 +95,7 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
     return List.of();
   }
 
-  /// What a rebuild gave. Without one, that is unknown.
+  /// Returns how closely the wheel matches its rebuild, or `UNKNOWN` if there was no rebuild.
   default WheelMatchLevel matchLevel() {
     return WheelMatchLevel.UNKNOWN;
   }
@@ -103,12 +105,13 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
     return matchLevel().label();
   }
 
-  /// Whether it matches only with the published timestamps.
+  /// Returns true if the rebuilt wheel matched only after the published file timestamps were copied
+  /// into it.
   default boolean timestampsCopied() {
     return false;
   }
 
-  /// The same result with other findings.
+  /// Returns a copy of this result with the findings replaced.
   default WheelToSdistStageResult withFindings(List<VerificationFinding> newFindings) {
     return of(matchLevel(), summary(), causes(), remarks(), newFindings);
   }

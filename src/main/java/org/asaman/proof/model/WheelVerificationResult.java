@@ -11,13 +11,13 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// All that the checks found out about one wheel.
+/// The combined results of all checks on one wheel.
 ///
-/// @param wheelComparison of the link from the sdist to the wheel
-/// @param commitComparison of the link from the commit to the sdist
-/// @param quickCheck the comparison without a build, also where a rebuild took its place as the
-///   outcome
-/// @param requirementLocation the line of the lock or requirements file that asks for it
+/// @param wheelComparison the result of comparing the wheel with the sdist
+/// @param commitComparison the result of comparing the sdist with the commit
+/// @param quickCheck the result of the file comparison without a build; kept even if the wheel was
+///   rebuilt afterwards
+/// @param requirementLocation the line of the lock or requirements file that lists the wheel
 public record WheelVerificationResult(
     DistributionFileId artifact,
     WheelToSdistStageResult wheelComparison,
@@ -46,7 +46,8 @@ public record WheelVerificationResult(
     return of(artifact, new CheckNotRunResult(reason));
   }
 
-  /// The result of a dependency from a repository, a URL or a path.
+  /// Creates an `UNKNOWN` result for a dependency that comes from a repository, URL or path instead
+  /// of an index.
   public static WheelVerificationResult ofDirectReference(
       ProjectName name, Optional<Version> version, DependencyUrlOrPath dependencyLocation) {
     List<String> urls =
@@ -68,7 +69,7 @@ public record WheelVerificationResult(
     return wheelComparison.summary();
   }
 
-  /// Such as `six 1.16.0`.
+  /// Returns the package name and version, such as `six 1.16.0`.
   public String displayName() {
     return artifact.displayName();
   }
@@ -83,27 +84,30 @@ public record WheelVerificationResult(
         : Optional.empty();
   }
 
-  /// The outcome whose findings count for the wheel: that of the screen, if no rebuild could be
-  /// compared.
+  /// Returns [#wheelComparison], falling back to the quick check result if the wheel could not be
+  /// rebuilt.
   public WheelToSdistStageResult effectiveWheelComparison() {
     return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
         ? quickCheck.get()
         : wheelComparison;
   }
 
-  /// The notes of both links.
+  /// Returns the informational findings from both the wheel-to-sdist and the sdist-to-commit
+  /// comparison.
   public List<VerificationFinding> notes() {
     return Stream.concat(
             effectiveWheelComparison().notes().stream(), commitComparison.notes().stream())
         .toList();
   }
 
-  /// Whether it is not the published file, or was changed after installation.
+  /// Returns true if the wheel differs from the file on the index, or was modified after
+  /// installation.
   public boolean isAltered() {
     return publication.status() == WheelPublicationInfo.Status.ALTERED;
   }
 
-  /// Whether this very wheel was compared with a commit, for lack of an sdist.
+  /// Returns true if the wheel was compared directly with a commit because the release has no
+  /// sdist.
   public boolean isComparedWithCommit() {
     return wheelComparison instanceof CheckNotRunResult
         && !isAltered()
@@ -113,7 +117,8 @@ public record WheelVerificationResult(
             .isPresent();
   }
 
-  /// What those get who did not ask for a proof of machine code.
+  /// Downgrades an `EQUIVALENT` result to `COMPILED`, for runs without `--machine-code`. Other
+  /// results are unchanged.
   public WheelVerificationResult withoutMachineCodeProof() {
     if (matchLevel() != WheelMatchLevel.EQUIVALENT) {
       return this;
@@ -138,7 +143,7 @@ public record WheelVerificationResult(
             findings));
   }
 
-  /// Changes the findings of every check.
+  /// Returns a copy with `mapper` applied to the findings of every check.
   public WheelVerificationResult mapFindings(UnaryOperator<List<VerificationFinding>> mapper) {
     return withWheelComparison(
             wheelComparison.withFindings(mapper.apply(wheelComparison.findings())))
@@ -151,7 +156,7 @@ public record WheelVerificationResult(
                 : commitComparison);
   }
 
-  /// Adds the votes of others, and the rebuild here as one more.
+  /// Returns a copy with the given votes of trusted builders, plus one vote for the local rebuild.
   public WheelVerificationResult withVotesIncludingLocal(TrustedBuilderVotes builderVotes) {
     return withVotes(builderVotes.withLocalVote(matchLevel(), summary()));
   }
@@ -244,13 +249,14 @@ public record WheelVerificationResult(
         location);
   }
 
-  /// Whether it is among the user's own wheels, and their files say this much of it.
+  /// Returns true if the inputs for verifying this wheel came from the given kind of source, such
+  /// as asaman's lock file.
   public boolean hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage kind) {
     return localRebuild.inputs().filter(inputs -> inputs.kind() == kind).isPresent();
   }
 
-  /// The result of a generated file that contradicts the plan of a synced project. Nothing can let
-  /// it pass.
+  /// Creates the result for an output file of `asaman sync` that contradicts the project's lock
+  /// file or settings. The user cannot allow or accept this failure.
   public static WheelVerificationResult ofSyncOutputMismatch(
       DistributionFileId file, String reason) {
     return of(

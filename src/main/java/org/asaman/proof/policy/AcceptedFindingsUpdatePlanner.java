@@ -20,9 +20,11 @@ import org.asaman.proof.model.VerificationStrictness;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// What `--accept` adds to the project's decisions, and what it drops.
+/// Determines which entries `--accept` adds to and removes from a project's file of accepted
+/// findings.
 public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
-  /// The run as a machine with an empty cache would fail too: an earlier rebuild hides nothing.
+  /// Re-evaluates the run, adding the quick check results that cached rebuilds replaced. This
+  /// reveals the failures that `--quick` would report on a machine with an empty cache.
   public VerificationRunResult evaluateAsIfUncached() {
     return policy.evaluate(
         run.results().stream()
@@ -37,7 +39,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         VerificationCoverage.NONE);
   }
 
-  /// The objections to these wheels that can be accepted, each once.
+  /// Returns the distinct policy violations of the wheels that the user can accept but has not yet
+  /// accepted.
   public static List<PolicyViolation> findUnacceptedViolations(
       List<WheelWithPolicyDecisions> wheels) {
     Set<List<?>> seenKeys = new HashSet<>();
@@ -52,9 +55,11 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         .toList();
   }
 
-  /// The decisions that no longer apply. The run must have seen all that one could be about.
+  /// Returns the accepted findings that no longer apply. A finding is only returned if this run
+  /// checked every wheel that the finding could apply to.
   ///
-  /// @param mayBeRequiredElsewhere whether an input that the run did not read may install a package
+  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
+  ///   install a package
   public Set<AcceptedFinding> findObsoleteAcceptedFindings(
       Predicate<ProjectName> mayBeRequiredElsewhere) {
     Map<String, List<WheelVerificationResult>> wheelsByPackage =
@@ -79,7 +84,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         .collect(Collectors.toSet());
   }
 
-  /// Those that the strictest run of any depth would need for this wheel.
+  /// Returns the accepted findings that the wheel needs under `--strict`, with or without a
+  /// rebuild.
   private Stream<AcceptedFinding> findNeededAcceptedFindings(WheelVerificationResult result) {
     WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
     List<PolicyViolation> violations = new ArrayList<>(PolicyViolation.findUpdateViolations(wheel));
@@ -121,7 +127,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
               !run.coverage().isQuickCheck()
                   && wheel.matchLevel() != WheelMatchLevel.UNKNOWN
                   && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true);
-          // A build of the commit may explain what a quick run still needs the decision for.
+          // Only a `--quick` run can show that the entry is obsolete. A full run builds the commit,
+          // which may resolve findings that `--quick` still reports.
           case REPOSITORY ->
               run.coverage().isQuickCheck()
                   && wheel

@@ -10,24 +10,28 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.DistributionFileId;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// The projects of one run. They share a policy, but each has its own accepted findings. A wheel
-/// must pass in every project that installs it.
+/// Applies one policy to several projects, each with its own accepted findings. A wheel must pass
+/// in every project that installs the wheel.
 ///
-/// @param projects the first also decides on what no project lists
+/// @param projects the projects of the run; wheels that no project lists are assigned to the first
+///   project
 public record MultiProjectVerificationPolicy(
     VerificationPolicy policy,
     List<MultiProjectVerificationPolicy.ProjectAcceptedFindings> projects) {
-  /// One project.
+  /// The findings that one project has accepted.
   ///
-  /// @param file holds its decisions
-  /// @param mayBeRequiredElsewhere whether an input that the run did not read may install a package
+  /// @param file the file that stores the accepted findings
+  /// @param listsDistribution tests whether the project depends on a wheel or release
+  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
+  ///   install a package
   public record ProjectAcceptedFindings(
       Path file,
       List<AcceptedFinding> acceptedFindings,
       Predicate<DistributionFileId> listsDistribution,
       Predicate<ProjectName> mayBeRequiredElsewhere) {}
 
-  /// The policy for the checks themselves. It has only the decisions that all projects share.
+  /// Returns a policy with only the findings that every project has accepted, for use while the
+  /// checks run.
   public VerificationPolicy sharedPolicy() {
     List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
     projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
@@ -51,7 +55,8 @@ public record MultiProjectVerificationPolicy(
         .orElse(projectDecisions.getFirst());
   }
 
-  /// The part of a run that one project decides on.
+  /// Creates the planner that updates one project's accepted findings, using only the results of
+  /// that project's wheels.
   public AcceptedFindingsUpdatePlanner createUpdatePlanner(
       ProjectAcceptedFindings project, VerificationRunResult run) {
     VerificationPolicy projectPolicy = policyFor(project);

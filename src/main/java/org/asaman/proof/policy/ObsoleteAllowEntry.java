@@ -14,17 +14,17 @@ import org.asaman.proof.model.RebuildCheckResult;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// An exception in the settings that no longer applies. Being unused is not enough: a run may leave
-/// a wheel out, or check it in another way.
+/// An allow entry in the settings that no longer applies. An unused entry is not necessarily
+/// obsolete, because a run may skip the wheel or use a different check.
 public record ObsoleteAllowEntry(VerificationConfig.AllowEntry allowEntry, ObsoleteReason reason) {
-  /// What shows that the exception is out of date.
+  /// The reason why an allow entry no longer applies.
   public enum ObsoleteReason {
     OTHER_RESULT,
     OTHER_VERSION,
     REMOVED
   }
 
-  /// Finds them all.
+  /// Returns the configured allow entries that the run shows to be obsolete.
   ///
   /// @param inputFiles the lock and requirements files of the run
   public static List<ObsoleteAllowEntry> findAll(
@@ -73,7 +73,8 @@ public record ObsoleteAllowEntry(VerificationConfig.AllowEntry allowEntry, Obsol
     if (!packageWheels.isEmpty()) {
       return Optional.of(new ObsoleteAllowEntry(unusedEntry, ObsoleteReason.OTHER_VERSION));
     }
-    // A requirements file may be one of several that share the settings.
+    // Only a lock file proves that the package was removed. With requirements files, another file
+    // that shares these settings may still list the package.
     return inputFiles.stream().anyMatch(file -> PackageManager.ofLockName(file).isPresent())
         ? Optional.of(new ObsoleteAllowEntry(unusedEntry, ObsoleteReason.REMOVED))
         : Optional.empty();
@@ -94,16 +95,17 @@ public record ObsoleteAllowEntry(VerificationConfig.AllowEntry allowEntry, Obsol
     }
   }
 
-  /// Whether the check that the exception is for ran, and gave another result.
+  /// Returns true if the wheel was checked and got a different result than the allow entry permits.
   private static boolean hasDifferentResult(
       WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
-    // A strict run still needs the exception.
+    // Informational notes fail under `--strict`, so the allow entry may still be needed.
     if (!wheel.notes().isEmpty()) {
       return false;
     }
     boolean quickCheckFailed =
         wheel.quickCheck().filter(quickCheck -> !quickCheck.isExplainedBySdist()).isPresent();
-    // A build may explain what a quick run still needs the exception for.
+    // A successful rebuild alone does not make the entry obsolete, because `--quick` runs may still
+    // need the entry.
     return switch (allowEntry.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
           wheel.wheelComparison() instanceof QuickCheckResult

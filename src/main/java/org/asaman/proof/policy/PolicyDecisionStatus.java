@@ -1,16 +1,17 @@
 package org.asaman.proof.policy;
 
-/// Whether a link passes, and why. Only the last two fail a run.
+/// The policy's verdict on the result of a comparison. Only `UNCONFIRMED` and `FAILS` fail a run.
 public enum PolicyDecisionStatus {
-  /// It is good enough.
+  /// The result meets the policy's requirements.
   PASSES,
-  /// An exception in the settings allows it.
+  /// The result would fail, but an allow entry in the settings permits it.
   ALLOWED,
-  /// The file of accepted findings has all that was found.
+  /// The result would fail, but the user has accepted every finding.
   ACCEPTED,
-  /// The release has no wheel, so the installer builds the sdist itself.
+  /// There is nothing to compare, for example because the release has no wheel and the installer
+  /// builds the sdist itself.
   NOT_COUNTED,
-  /// Nothing is known against it, but too few trusted builders confirm it.
+  /// No mismatch was found, but too few trusted builders confirm the wheel.
   UNCONFIRMED,
   FAILS
 }

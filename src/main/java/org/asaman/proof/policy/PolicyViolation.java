@@ -29,17 +29,18 @@ import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// One reason why a wheel fails, as a user can accept it.
+/// A reason why a wheel fails the policy. The user can accept a violation with `--accept`.
 ///
-/// @param distributionFilename the wheel or source distribution that has it
-/// @param finding empty for a cause
+/// @param distributionFilename the wheel or sdist in which the violation was found
+/// @param finding the differing file; empty for a general problem, such as a missing sdist
 public record PolicyViolation(
     Check check,
     AcceptedFinding.Subject subject,
     String distributionFilename,
     Optional<VerificationFinding> finding) {
 
-  /// These say nothing against a release's files, so a decision holds for later releases too.
+  /// Repository problems that concern a whole package rather than the files of one release.
+  /// Accepting such a problem also covers later releases.
   private static final Set<ProblemReason> PACKAGE_WIDE_REASONS =
       Set.of(
           ProblemReason.NO_REPOSITORY,
@@ -47,7 +48,8 @@ public record PolicyViolation(
           ProblemReason.TOO_LARGE,
           ProblemReason.GENERATED);
 
-  /// What keeps a wheel from the required result. The caller knows whether it may be accepted.
+  /// Returns the violations that keep the wheel from reaching the required match level. The caller
+  /// must check whether the user may accept them.
   static List<PolicyViolation> findWheelViolations(
       WheelVerificationResult wheel,
       WheelMatchLevel requiredLevel,
@@ -61,7 +63,8 @@ public record PolicyViolation(
         .filter(VerificationFinding::isMismatch)
         .forEach(finding -> violations.add(fromFinding(check, finding, filename, sha256)));
 
-    // With all those files accepted, the wheel may still not be good enough.
+    // Even if every differing file is accepted, the wheel can fail for a general reason, such as a
+    // missing sdist.
     if (wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)) {
       String url = String.join(" ", comparison.remarks());
       violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.DIRECT_REFERENCE, url, "", ""));
@@ -87,7 +90,7 @@ public record PolicyViolation(
     return violations;
   }
 
-  /// The rank of an outcome without the files that make it differ.
+  /// Returns the match level that the wheel would have if all mismatching files were accepted.
   private static WheelMatchLevel matchLevelIgnoringMismatches(WheelToSdistStageResult comparison) {
     if (comparison instanceof QuickCheckResult quickCheck) {
       return VerificationPolicy.bestLevelWithoutRebuild(quickCheck.hasMachineCode());
@@ -101,7 +104,8 @@ public record PolicyViolation(
             .reduce(WheelMatchLevel.REPACKED, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
-  /// What the release can do and the one before could not.
+  /// Returns a violation for each capability, such as a new entry point, that the package gained in
+  /// an update.
   static List<PolicyViolation> findUpdateViolations(WheelVerificationResult wheel) {
     return wheel.publication().newCapabilities().stream()
         .map(finding ->
@@ -141,7 +145,8 @@ public record PolicyViolation(
         file.filename());
   }
 
-  /// A finding that an earlier version stored has no digests, so it holds for its archive alone.
+  /// Creates the violation for a finding. Findings stored by older asaman versions lack file
+  /// hashes, so their violations are tied to the hash of the whole archive.
   private static PolicyViolation fromFinding(
       Check check, VerificationFinding finding, String filename, String archiveSha256) {
     AcceptedFinding.Subject subject =
@@ -154,8 +159,10 @@ public record PolicyViolation(
     return new PolicyViolation(check, subject, filename, Optional.of(finding));
   }
 
-  /// A library is accepted by its content and name. Outside the wheel's own folder, a copy of it
-  /// could replace that of another package.
+  /// Returns the key under which a finding is accepted, normally the file's path and hashes.
+  ///
+  /// A bundled library is keyed by name and hash, but only inside the package's own library
+  /// directory. Elsewhere, the library could overwrite another package's copy.
   private static AcceptedFinding.Subject createAcceptanceSubject(
       FindingType findingType, FindingFingerprint fingerprint, String wheelFilename) {
     String packageName = ProjectName.normalize(wheelFilename.replaceFirst("-.*", ""));
@@ -182,7 +189,7 @@ public record PolicyViolation(
         Optional.empty());
   }
 
-  /// The name of its rule or cause.
+  /// Returns the ID of the finding type or failure cause, such as `added-file` or `no-sdist`.
   public String id() {
     return subject instanceof AcceptedFinding.Cause cause
         ? cause.id()
@@ -193,8 +200,8 @@ public record PolicyViolation(
     return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
-  /// Whether a pattern covers it. A wildcard takes only what the source lacks, and nothing that
-  /// starts with Python.
+  /// Returns true if accepting the glob also accepts this violation. Wildcards match only files
+  /// that are absent from the source, and never files that run at Python startup.
   public boolean matches(PathGlob pattern) {
     return subject instanceof AcceptedFinding.File(String path, String sha256, String sourceSha256)
         && canBeAcceptedByGlob()

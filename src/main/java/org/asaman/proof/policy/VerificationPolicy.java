@@ -25,13 +25,13 @@ import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// Turns outcomes, settings and accepted findings into decisions. Exit codes and the server follow
-/// these alone. It reads and writes nothing.
+/// Decides whether verification results pass, given the settings and the accepted findings. Exit
+/// codes and the server rely only on these decisions. This class performs no I/O.
 ///
-/// @param requiredLevel the worst result that passes
+/// @param requiredLevel the worst match level that passes
 public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
-  /// These are or may be faults of the run, files that the index has withdrawn, or own wheels that
-  /// somebody changed.
+  /// Failure causes that the user cannot accept. They indicate a possible error in the run itself,
+  /// a file removed from the index, or a locally built wheel that was modified.
   private static final Set<MismatchOrFailureCause> UNACCEPTABLE_CAUSES =
       Set.of(
           MismatchOrFailureCause.NO_ANSWER,
@@ -40,7 +40,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
           MismatchOrFailureCause.OLD_PYTHON,
           MismatchOrFailureCause.CHANGED);
 
-  /// The policy of the settings; a `commandLineLevel` from the command line overrides theirs.
+  /// Creates the policy from the settings. A match level required on the command line overrides the
+  /// configured level.
   public static VerificationPolicy of(
       Optional<VerificationResultLabel> commandLineLevel, VerificationConfig config) {
     return new VerificationPolicy(
@@ -86,8 +87,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         result, evaluateWheelComparison(result, isRepositoryVerified), repositoryDecision);
   }
 
-  /// The link from the sdist to the wheel: first the outcome, then exceptions, then accepted
-  /// findings.
+  /// Decides whether the comparison of the wheel with its sdist passes. A failing result is checked
+  /// against the allow entries first, then against the accepted findings.
   private VerificationPolicyDecision<WheelToSdistStageResult> evaluateWheelComparison(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
     PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
@@ -98,8 +99,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
       allowEntries =
           findAllowEntry(wheel)
               .filter(_ -> mayBeAllowed(wheel))
-              // An exception for a release is about its published wheels, and not about any that
-              // somebody builds.
+              // An allow entry without a hash covers only the published wheels of a release, not
+              // locally built wheels.
               .filter(allowEntry ->
                   allowEntry.sha256().isPresent()
                       || wheel.localRebuild().inputs().isEmpty()
@@ -156,7 +157,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
               : PolicyDecisionStatus.FAILS;
       case CheckNotRunResult _ when wheel.hasCause(MismatchOrFailureCause.QUARANTINED) ->
           PolicyDecisionStatus.FAILS;
-      // The wheel has no sdist, and the commit explains it.
+      // A wheel without an sdist can pass by matching the commit directly.
       case CheckNotRunResult _
           when wheel.isComparedWithCommit()
               && isRepositoryVerified
@@ -184,7 +185,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return hasMachineCode ? WheelMatchLevel.COMPILED : WheelMatchLevel.REPACKED;
   }
 
-  /// An exception names the wheel's result, or the one that it ranks as.
+  /// Finds an allow entry that permits the wheel's result. For example, an entry for `differs` also
+  /// permits a failed quick check.
   private Optional<VerificationConfig.AllowEntry> findAllowEntry(WheelVerificationResult wheel) {
     List<VerificationResultLabel> labels =
         wheel.wheelComparison() instanceof QuickCheckResult quickCheck
@@ -210,7 +212,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   private static boolean mayBeAllowed(WheelVerificationResult wheel) {
-    // That nothing is known here is no answer to builders who object.
+    // An allow entry for an `unknown` result must not override trusted builders that dispute the
+    // wheel.
     boolean isDisputedByBuilders =
         wheel.wheelComparison() instanceof CheckNotRunResult
             && wheel
@@ -233,8 +236,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             || wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE));
   }
 
-  /// The link from the commit to the sdist: first exceptions for generated paths, then accepted
-  /// findings, then an exception for the release.
+  /// Decides whether the comparison of the sdist with its commit passes. Applies allow entries for
+  /// paths first, then accepted findings, then an allow entry for the whole release.
   private VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
       WheelVerificationResult wheel, Release release, GitRepositoryCheckResult repositoryResult) {
     List<VerificationConfig.AllowEntry> usedAllowEntries = new ArrayList<>(config.allow());
@@ -247,7 +250,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             finding -> usedAllowEntries.stream().anyMatch(entry -> allowsFinding(entry, finding)),
             _ -> false);
 
-    // Nobody knows what there is to accept until the release is read, and every host has answered.
+    // Nothing can be accepted if the release could not be read or a fetch failed, because the
+    // findings are incomplete.
     boolean isCheckIncomplete =
         resultWithoutAllowedFiles.isTransientFailure()
             || (resultWithoutAllowedFiles.comparedFile().isEmpty()
@@ -291,7 +295,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         ViolationsByAcceptance.NONE);
   }
 
-  /// A wildcard never allows a change to a file that the commit has.
+  /// Returns true if the allow entry covers the finding's path. A file that exists in the commit
+  /// must be listed exactly, so that a wildcard cannot allow changes to committed files.
   private static boolean allowsFinding(
       VerificationConfig.AllowEntry allowEntry, VerificationFinding finding) {
     return allowEntry.paths().stream()

@@ -4,11 +4,11 @@ import java.util.List;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.VerificationStageResult;
 
-/// What the [VerificationPolicy] says of one link.
+/// The verdict of the [VerificationPolicy] on one comparison (wheel with sdist, or sdist with
+/// commit).
 ///
-/// @param remainingResult the link's outcome without the findings that the project allows or has
-///   accepted
-/// @param allowEntries those that allow the outcome or a part of it
+/// @param remainingResult the comparison result without the allowed and accepted findings
+/// @param allowEntries the allow entries that permit all or part of the result
 public record VerificationPolicyDecision<O extends VerificationStageResult>(
     PolicyDecisionStatus status,
     O remainingResult,

@@ -5,10 +5,10 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// The results of a run with the policy's decisions.
+/// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
 public record VerificationRunResult(
     List<WheelWithPolicyDecisions> evaluatedWheels, VerificationCoverage coverage) {
-  /// Whether the exit code is 0.
+  /// Returns true if no wheel fails the policy, which means exit code 0.
   public boolean passes() {
     return evaluatedWheels.stream().noneMatch(WheelWithPolicyDecisions::fails);
   }
@@ -17,7 +17,7 @@ public record VerificationRunResult(
     return evaluatedWheels.stream().map(WheelWithPolicyDecisions::result).toList();
   }
 
-  /// The exceptions that allow a result, each once.
+  /// Returns the distinct allow entries that permitted a result in this run.
   public List<VerificationConfig.AllowEntry> usedAllowEntries() {
     return evaluatedWheels.stream()
         .flatMap(WheelWithPolicyDecisions::decisions)

@@ -15,9 +15,10 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Sorts the objections to a wheel by whether the project has accepted them.
+/// The policy violations of a wheel, split by whether the user has accepted them.
 ///
-/// @param acceptedViolations each with the decision that covers it
+/// @param acceptedViolations maps each accepted violation to the matching entry in the file of
+///   accepted findings
 public record ViolationsByAcceptance(
     List<PolicyViolation> unacceptedViolations,
     Map<PolicyViolation, AcceptedFinding> acceptedViolations) {
@@ -72,8 +73,8 @@ public record ViolationsByAcceptance(
         : subject;
   }
 
-  /// What a build writes may depend on the machine. So a decision on a rebuild holds for its own
-  /// release, whatever another rebuild has there.
+  /// Returns true if the finding was accepted for a rebuild of this wheel's release. Such an
+  /// acceptance ignores the rebuilt file's hash, because build output can vary between machines.
   private static boolean isAcceptedForRebuildOfRelease(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     return acceptedFinding.check() == AcceptedFinding.Check.REBUILD
@@ -82,7 +83,8 @@ public record ViolationsByAcceptance(
             .equals(wheel.artifact().release());
   }
 
-  /// Whether a release has had a source distribution since the one that was accepted without.
+  /// Returns true if the user accepted a missing sdist, but the package has published an sdist
+  /// since then. The old acceptance must not cover a release that drops the sdist again.
   private static boolean hadSdistSinceAcceptance(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     Optional<Version> acceptedVersion =
@@ -99,7 +101,7 @@ public record ViolationsByAcceptance(
             .isPresent();
   }
 
-  /// Whether there was something to accept, and all of it is.
+  /// Returns true if there is at least one violation and every violation is accepted.
   boolean areAllAccepted() {
     return unacceptedViolations.isEmpty() && !acceptedViolations.isEmpty();
   }

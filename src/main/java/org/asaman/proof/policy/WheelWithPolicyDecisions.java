@@ -8,9 +8,11 @@ import org.asaman.proof.model.GitRepositoryCheckResult;
 import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// One result with the decision on each of its links.
+/// The verification result of a wheel, with the policy's pass or fail decisions.
 ///
-/// @param repositoryDecision empty if that link is not required, or was not run
+/// @param wheelDecision the decision on the comparison of the wheel with the sdist
+/// @param repositoryDecision the decision on the comparison of the sdist with the commit; empty if
+///   not required or not run
 public record WheelWithPolicyDecisions(
     WheelVerificationResult result,
     VerificationPolicyDecision<WheelToSdistStageResult> wheelDecision,
@@ -23,7 +25,8 @@ public record WheelWithPolicyDecisions(
     return decisions().anyMatch(VerificationPolicyDecision::fails);
   }
 
-  /// The decision that a report names for the wheel as a whole.
+  /// Returns the single decision that reports show for this wheel. A failing decision takes
+  /// precedence.
   public VerificationPolicyDecision<?> overallDecision() {
     return repositoryDecision.isPresent()
             && !wheelDecision.fails()
@@ -32,7 +35,8 @@ public record WheelWithPolicyDecisions(
         : wheelDecision;
   }
 
-  /// What is accepted at either link, and by which entry.
+  /// Returns each accepted violation of this wheel, paired with the matching entry in the file of
+  /// accepted findings.
   public Stream<Map.Entry<PolicyViolation, AcceptedFinding>> acceptedViolations() {
     return decisions()
         .flatMap(decision -> decision.violations().acceptedViolations().entrySet().stream());

@@ -3,8 +3,8 @@ package org.asaman.proof.project;
 import java.util.BitSet;
 import java.util.List;
 
-/// A pattern for paths, with `*`, `?`, `[a-z]` and `**`. Matching never backtracks far, as a
-/// stranger chooses both the pattern and the path.
+/// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`. Backtracking is bounded, because
+/// both the pattern and the path are untrusted.
 record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workBudget) {
   static boolean containsWildcard(String text) {
     return text.chars()
@@ -15,12 +15,13 @@ record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workB
     return findMatchingDepths(path).get(path.split("/").length);
   }
 
-  /// Whether it matches the path or a folder around it.
+  /// Returns true if the glob matches the path or one of its parent directories.
   boolean matchesPathOrAncestor(String path) {
     return findMatchingDepths(path).nextSetBit(1) > 0;
   }
 
-  /// After how many names of the path the pattern can end. A last `**` takes at least one.
+  /// Returns a set in which bit `n` is set if the glob matches the first `n` segments of the path.
+  /// A trailing `**` must match at least one segment.
   BitSet findMatchingDepths(String path) {
     String[] pathSegments = path.split("/");
     BitSet depths = new BitSet();
@@ -43,7 +44,7 @@ record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workB
     return depths;
   }
 
-  /// As Python's `fnmatch`: `*` also matches a slash.
+  /// Matches text like Python's `fnmatch`, where `*` also matches a slash.
   static boolean fnmatch(String pattern, String text, TrackingProjectFileReader workBudget) {
     int patternIndex = 0;
     int indexAfterStar = -1;
@@ -73,7 +74,8 @@ record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workB
     return pattern.substring(patternIndex).replace("*", "").isEmpty();
   }
 
-  /// Where the pattern goes on after it has matched one character; -1 if it does not match.
+  /// Matches one character against the pattern element at `patternIndex`. Returns the index of the
+  /// next element, or -1 if the character does not match.
   private static int matchCharacter(
       String pattern, int patternIndex, char character, TrackingProjectFileReader workBudget) {
     char patternChar = pattern.charAt(patternIndex);

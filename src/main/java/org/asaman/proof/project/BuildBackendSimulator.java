@@ -1,8 +1,10 @@
 package org.asaman.proof.project;
 
-/// A model of one build backend. It reads that backend's settings alone, with its defaults and its
-/// precedence.
+/// Predicts the wheel that a build backend would produce, without running the backend. Each
+/// implementation reads only its own backend's settings, with that backend's defaults and
+/// precedence rules.
 interface BuildBackendSimulator {
-  /// Fills in the plan, and returns the metadata that a build would write.
+  /// Records the predicted wheel contents in the context, and returns the metadata that a build
+  /// would write.
   DeclaredProjectMetadata simulate(BuildSimulationContext context);
 }

@@ -9,10 +9,10 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 
-/// What a [BuildBackendSimulator] reads, and what it fills in.
+/// The inputs and outputs of a [BuildBackendSimulator].
 ///
-/// @param backendModule the top module of `build-backend`
-/// @param buildRequirementNames the names of the build requirements
+/// @param backendModule the top-level module of `build-backend`, such as `hatchling`
+/// @param predictedContents the predicted wheel contents, which the simulator fills in
 record BuildSimulationContext(
     TrackingProjectFileReader projectFiles,
     TomlTableReader pyproject,
@@ -20,7 +20,8 @@ record BuildSimulationContext(
     Set<String> buildRequirementNames,
     PredictedWheelContents predictedContents,
     ProjectBuildScripts buildScripts) {
-  /// The project's name as the settings spell it.
+  /// Returns the project name as written in `pyproject.toml`, falling back to the name of the
+  /// release.
   String projectName() {
     return pyproject
         .tableAt("project")
@@ -38,12 +39,13 @@ record BuildSimulationContext(
         buildScripts);
   }
 
-  /// The normalised name, as a module.
+  /// Returns the project name as a module name, such as `foo_bar` for `Foo-Bar`.
   String moduleName() {
     return ProjectName.normalize(projectName()).replace('-', '_');
   }
 
-  /// Installs a file, or all files below a folder, at a place.
+  /// Adds the file or directory at `sourcePath` to the predicted wheel at `wheelPath`, skipping
+  /// files that the filter rejects.
   void addFilesToWheel(String sourcePath, String wheelPath, Predicate<String> fileFilter) {
     String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
     projectFiles.listFiles(normalizedSource).stream()
@@ -53,7 +55,8 @@ record BuildSimulationContext(
                 wheelPath + "/" + path.substring(normalizedSource.length()), path));
   }
 
-  /// The package or single module of a name, in the top folder or in `src`.
+  /// Returns the path of the named package or single-file module, searching the project root and
+  /// then `src`.
   Optional<String> findModule(String name) {
     return Stream.of(name, name + ".py", "src/" + name, "src/" + name + ".py")
         .filter(path ->

@@ -7,8 +7,8 @@ import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// Puts a commit's files where its backend packs them, if that is not where the project's folder
-/// has them.
+/// Maps the files of a commit to their paths in the sdist, for backends that relocate files when
+/// building an sdist (hatchling and maturin).
 public final class CommitToSdistPathMapper {
   private static final int MAX_FORCE_INCLUDE_ENTRIES = 200;
 
@@ -28,7 +28,8 @@ public final class CommitToSdistPathMapper {
               .limit(MAX_FORCE_INCLUDE_ENTRIES)
               .forEach(entry -> commit.includeAtPath(entry.getKey(), entry.getValue()));
     } else if (backend.startsWith("maturin")) {
-      // The sdist starts at the folder that holds all crates. Its manifest tells which that is.
+      // The root of a maturin sdist is the directory that contains all crates. Find that directory
+      // by comparing the `Cargo.toml` paths in the commit and the sdist.
       String commitManifestPath =
           ArchiveMemberPaths.join(
               commit.projectDirectory(),
@@ -47,7 +48,8 @@ public final class CommitToSdistPathMapper {
     }
   }
 
-  /// Whoever reads the project reports malformed settings.
+  /// Parses a TOML file, returning an empty table if the file is malformed. The syntax error is
+  /// reported later, when the project is analyzed.
   private static TomlTableReader readTomlOrEmpty(FileTree files, String path) {
     String text = files.readText(path);
     try {

@@ -2,12 +2,13 @@ package org.asaman.proof.project;
 
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// Finds the Python modules that build code compiles, where it does not list them plainly. Only
-/// these may have machine code in their place.
+/// Infers which Python modules Cython or mypyc compiles when the build scripts do not list them
+/// explicitly. A wheel may replace only these modules with native extensions.
 final class CompiledPythonModuleFinder {
   private CompiledPythonModuleFinder() {}
 
-  /// Cython compiles a module that has its own `.pyx` or `.pxd` file, or that the code names.
+  /// Marks each Python module with a matching `.pyx` or `.pxd` file as compiled. A matching `.c`
+  /// file also counts if the build script computes its extension names.
   static void markCythonModules(BuildSimulationContext context) {
     context
         .predictedContents()
@@ -25,7 +26,8 @@ final class CompiledPythonModuleFinder {
         });
   }
 
-  /// The same for Python code that imports a compiler.
+  /// Marks all Python modules as compiled if the build scripts use mypyc. Otherwise looks for
+  /// Cython modules if the scripts compute their extension names.
   static void markModulesFromBuildScripts(BuildSimulationContext context) {
     if (context.buildScripts().mentionsInCode("mypyc")
         && context.buildRequirementNames().stream()

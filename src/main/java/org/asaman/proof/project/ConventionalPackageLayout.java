@@ -7,8 +7,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// Where projects usually keep their packages. An open plan starts from this, if the settings name
-/// none.
+/// Finds a project's packages in conventional locations such as `src`. Used to predict the wheel
+/// contents when the build settings list no packages.
 final class ConventionalPackageLayout {
   private static final List<String> DEFAULT_SOURCE_ROOTS =
       List.of("", "src", "lib", "Lib", "python");
@@ -21,8 +21,8 @@ final class ConventionalPackageLayout {
     addDiscoveredPackages(context, DEFAULT_SOURCE_ROOTS);
   }
 
-  /// Takes the package that is named like the project, or else those of the first root that has
-  /// any.
+  /// Adds the packages of one source root to the predicted wheel. Prefers the root with a package
+  /// named like the project, and falls back to the first root with any package.
   static void addDiscoveredPackages(BuildSimulationContext context, List<String> sourceRoots) {
     TrackingProjectFileReader projectFiles = context.projectFiles();
     String projectNameWithDash = projectFiles.release.name().value() + "-";
@@ -41,7 +41,7 @@ final class ConventionalPackageLayout {
             context,
             "",
             projectFiles.release.name().value().replace('-', '/') + "/",
-            true); // The top folder is the package.
+            true); // The project root is itself the package.
         return;
       }
       for (String root : sourceRoots) {
@@ -70,7 +70,8 @@ final class ConventionalPackageLayout {
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
   }
 
-  /// Installs a module or package. Whole folders of tests, and data, may be missing.
+  /// Adds a module or package to the predicted wheel. The published wheel is allowed to omit data
+  /// files and entire test directories.
   static void addModuleOrPackage(
       BuildSimulationContext context, String sourcePath, String wheelPath, boolean isRequired) {
     String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);

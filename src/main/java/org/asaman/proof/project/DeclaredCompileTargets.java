@@ -6,31 +6,33 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileExecutionRisk;
 
-/// What a project declares to compile. Modules are paths, as [ArchiveMemberPaths#toModulePath]
-/// gives them.
+/// The extension modules and executables that a project's build compiles. Modules are identified by
+/// paths such as `pkg/_speedups`; see [ArchiveMemberPaths#toModulePath].
 public final class DeclaredCompileTargets {
   private static final Pattern NATIVE_SOURCE_PATTERN =
       Pattern.compile("(?i)[^.].*\\.(c|cc|cpp|cxx|mm|rs|pyx|go|f|f90|zig|cu|nim)");
 
-  /// Declared by name.
+  /// The extension modules that the build settings declare by name.
   final Set<String> extensionModules = new TreeSet<>();
 
   /// The Python modules that Cython or mypyc compiles.
   final Set<String> compiledPythonModules = new TreeSet<>();
 
-  /// Programs in the folder of scripts.
+  /// The names of the compiled executables that are installed into the scripts directory.
   final Set<String> executables = new TreeSet<>();
 
   /// The files that extension modules are compiled from.
   final Set<String> sourceFiles = new TreeSet<>();
 
-  /// mypyc adds modules of its own, whose names end in `__mypyc`.
+  /// True if the project uses mypyc, which adds helper modules whose names end in `__mypyc`.
   boolean usesMypyc;
 
-  /// Whether code chooses the names.
+  /// True if build code computes the names of the compile targets, so the names are unknown without
+  /// a build.
   boolean hasDynamicTargets;
 
-  /// For build code that nothing here can read: it compiles if it has something to compile.
+  /// Assumes that the build compiles unknown targets if the project has native sources, such as C
+  /// or Rust files, outside its tests and samples. Used for build code that cannot be analyzed.
   void inferFromNativeSources(TrackingProjectFileReader projectFiles) {
     hasDynamicTargets |=
         projectFiles.tree.paths().stream()
@@ -62,7 +64,7 @@ public final class DeclaredCompileTargets {
     return executables.contains(name);
   }
 
-  /// Whether this allows all that another does.
+  /// Returns true if every compile target of `other` is also declared in this object.
   public boolean containsAllTargetsOf(DeclaredCompileTargets other) {
     return (hasDynamicTargets || !other.hasDynamicTargets)
         && extensionModules.containsAll(other.extensionModules)
@@ -70,8 +72,8 @@ public final class DeclaredCompileTargets {
         && executables.containsAll(other.executables);
   }
 
-  /// The sources that a pattern selects here, and not in another tree. An sdist may have Cython's
-  /// output in place of a `.pyx` file.
+  /// Returns the native source files that this project compiles and `other` does not. Ignores
+  /// `.pyx` files, because an sdist may ship Cython's output instead.
   public Stream<String> findSourcesMissingFrom(DeclaredCompileTargets other) {
     return sourceFiles.stream()
         .filter(path ->

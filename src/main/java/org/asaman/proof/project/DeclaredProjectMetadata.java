@@ -8,11 +8,11 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
-/// What a project declares about itself.
+/// The package metadata declared in a project's build settings. The name, version and Python
+/// requirement are empty if build code computes them.
 ///
-/// @param name empty if code computes it; so are the version and the Pythons
-/// @param entryPoints each as `[group] name = target`
-/// @param hasDynamicExtras whether code may add requirements, but only those of extras
+/// @param entryPoints the entry points, each formatted as `[group] name = target`
+/// @param hasDynamicExtras true if build code may add optional dependencies
 public record DeclaredProjectMetadata(
     Optional<String> name,
     Optional<String> version,
@@ -37,7 +37,8 @@ public record DeclaredProjectMetadata(
           PartiallyKnownList.unknown(),
           PartiallyKnownList.unknown());
 
-  /// Reads `[project]`. The backend's own settings give what that table leaves dynamic.
+  /// Reads the `[project]` table of `pyproject.toml`. Fields listed as `backendMetadata` are taken
+  /// from `backendMetadata`.
   static DeclaredProjectMetadata fromPyproject(
       TomlTableReader pyproject, DeclaredProjectMetadata backendMetadata) {
     if (!pyproject.has("project")) {

@@ -15,18 +15,18 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// One requirement of a project.
+/// A dependency that a project declares.
 ///
-/// @param text as a report shows it
-/// @param requiredPackage the name, extras and URL; the whole line if that cannot be read
-/// @param versionAlternatives any of these
-/// @param markers all of these must hold
+/// @param text the requirement as shown in reports
+/// @param requiredPackage the name, extras and URL; the name holds the whole line if parsing failed
+/// @param versionAlternatives the version specifiers, of which at least one must match
+/// @param markers the environment markers, all of which must be true
 public record DeclaredRequirement(
     String text,
     RequiredPackage requiredPackage,
     List<VersionSpecifierSet> versionAlternatives,
     List<Marker> markers) {
-  /// What is required.
+  /// The package that a requirement refers to, without version specifiers or markers.
   public record RequiredPackage(String name, Set<String> extras, String url) {}
 
   public static DeclaredRequirement parse(String line) {
@@ -47,7 +47,8 @@ public record DeclaredRequirement(
     }
   }
 
-  /// uv writes `platform_system` as the `sys_platform` that means the same.
+  /// Rewrites `platform_system` comparisons to the equivalent `sys_platform` comparisons, as uv
+  /// does.
   private static Marker normalizeMarker(Marker marker) {
     return switch (marker) {
       case Marker.Compound(List<Marker> operands, List<String> operators) ->
@@ -69,7 +70,7 @@ public record DeclaredRequirement(
     };
   }
 
-  /// The lines of a requirements file, without comments and options.
+  /// Parses the text of a requirements file, skipping comments and option lines.
   static Stream<DeclaredRequirement> parseRequirementsFile(String text) {
     return text.replace("\\\n", " ")
         .lines()
@@ -78,9 +79,10 @@ public record DeclaredRequirement(
         .map(DeclaredRequirement::parse);
   }
 
-  /// The requirements of a table of extras.
+  /// Parses a table such as `[project.optional-dependencies]`, adding an `extra` marker to each
+  /// requirement.
   ///
-  /// @param itemParser gives those of one item of an extra's list
+  /// @param itemParser converts one item of an extra's list into requirements
   static Stream<DeclaredRequirement> parseExtrasTable(
       TomlTableReader extrasTable, Function<String, Stream<DeclaredRequirement>> itemParser) {
     return extrasTable.keys().stream()
@@ -94,7 +96,7 @@ public record DeclaredRequirement(
     return parseExtrasTable(extrasTable, line -> Stream.of(parse(line)));
   }
 
-  /// Reads `requires.txt` of an egg-info folder.
+  /// Parses the text of the `requires.txt` file in an `.egg-info` directory.
   public static List<DeclaredRequirement> parseEggRequiresTxt(String text) {
     List<DeclaredRequirement> requirements = new ArrayList<>();
     String section = "";
@@ -112,7 +114,9 @@ public record DeclaredRequirement(
     return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(text));
   }
 
-  /// @param key an extra, a marker after a colon, or both
+  /// Returns a copy of this requirement that applies only for the given extra and marker.
+  ///
+  /// @param key a setuptools extras key of the form `extra`, `:marker` or `extra:marker`
   DeclaredRequirement forExtra(String key) {
     String[] parts = key.split(":", 2);
     return withMarker(parts.length > 1 ? parts[1] : "")
@@ -136,14 +140,14 @@ public record DeclaredRequirement(
         Stream.concat(markers.stream(), Stream.of(marker)).toList());
   }
 
-  /// The extras that its markers name.
+  /// Returns the extra names in this requirement's markers, such as `test` for `extra == 'test'`.
   public Stream<String> extras() {
     return comparisons()
         .filter(comparison -> variableNameOf(comparison).equals("extra"))
         .map(DeclaredRequirement::literalValueOf);
   }
 
-  /// Whether some installation without extras may need it.
+  /// Returns true if this requirement may apply even when no extras are requested.
   public boolean mayApplyWithoutExtras() {
     return markers.stream().allMatch(DeclaredRequirement::mayHoldWithoutExtras);
   }

@@ -11,8 +11,9 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.FileTree;
 
-/// What the uploader generated about a release: `PKG-INFO` and egg-info. It counts only where code
-/// computes the metadata, and a comparison with the commit checks it.
+/// The generated metadata in an sdist's `PKG-INFO` and `.egg-info` files. The uploader controls
+/// these files, so they are used only for fields that build code computes. The comparison with the
+/// commit checks them separately.
 public record EggInfoMetadata(
     PackageMetadataHeaders pkgInfo,
     List<DeclaredRequirement> requirements,
@@ -51,7 +52,8 @@ public record EggInfoMetadata(
         .equals(release.name() + "-egg-info");
   }
 
-  /// Fills in what the settings leave open.
+  /// Returns the declared metadata, with dynamically computed fields filled in from `PKG-INFO` and
+  /// `.egg-info`.
   public DeclaredProjectMetadata fillDynamicFields(DeclaredProjectMetadata declaredMetadata) {
     return new DeclaredProjectMetadata(
         declaredMetadata.name(),

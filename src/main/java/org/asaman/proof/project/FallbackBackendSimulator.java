@@ -1,6 +1,7 @@
 package org.asaman.proof.project;
 
-/// A backend that has no model. Only `[project]` and the usual layout say what it does.
+/// Predicts the wheel of an unrecognized build backend, using only the `[project]` table and
+/// conventional package locations.
 final class FallbackBackendSimulator implements BuildBackendSimulator {
   static final String BACKEND_NAME = "unknown";
 

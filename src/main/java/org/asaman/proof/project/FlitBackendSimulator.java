@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
-/// flit installs one module or package whole, and a folder of external data.
+/// Predicts the wheel that flit builds: one complete module or package, plus an optional directory
+/// of external data.
 final class FlitBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {

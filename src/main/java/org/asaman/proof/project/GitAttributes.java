@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 
-/// What the `.gitattributes` files of a project's folder, and of those around it, say of a path.
+/// Looks up the Git attributes of a project's files, using the `.gitattributes` files in each
+/// file's parent directories.
 public final class GitAttributes {
   private static final String FILE_NAME = ".gitattributes";
   private static final String MACRO_PREFIX = "[attr]";
@@ -32,7 +33,8 @@ public final class GitAttributes {
     this.projectFiles = projectFiles;
   }
 
-  /// The value of an attribute of a file; `true` if it is only set, and `false` if it is unset.
+  /// Returns the value of a file's Git attribute. The value is `"true"` for a bare `attr`, and
+  /// `"false"` for `-attr`.
   public Optional<String> findValue(String path, String attributeName) {
     return resolveAttribute(toRepositoryPath(path), attributeName);
   }
@@ -41,7 +43,8 @@ public final class GitAttributes {
     return findValue(path, attributeName).equals(Optional.of(VALUE_WHEN_SET));
   }
 
-  /// Whether `git archive` leaves out a file, or a folder around it.
+  /// Returns true if `git archive` omits the file, because the file or a parent directory has the
+  /// `export-ignore` attribute.
   boolean isExportIgnored(String path) {
     String repositoryPath = toRepositoryPath(path);
     return Stream.concat(
@@ -57,7 +60,8 @@ public final class GitAttributes {
         : path;
   }
 
-  /// The last line decides, and an inner file outweighs an outer one.
+  /// Returns the attribute's value for a path relative to the repository root. As in Git, the last
+  /// matching line of the innermost `.gitattributes` file wins.
   private synchronized Optional<String> resolveAttribute(String path, String attributeName) {
     Optional<String> value = Optional.empty();
     for (String directory : ArchiveMemberPaths.ancestorDirectories(path).reversed()) {
@@ -98,7 +102,7 @@ public final class GitAttributes {
             ? commit.readRepositoryText(directory + FILE_NAME)
             : projectFiles.tree.readText(directory + FILE_NAME);
     List<AttributeRule> rules = new ArrayList<>();
-    // Git too skips longer lines.
+    // Skip lines of 2048 characters or more, as Git does.
     for (Matcher lineMatcher :
         text.lines()
             .filter(line -> line.length() < 2048)

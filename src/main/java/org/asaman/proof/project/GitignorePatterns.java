@@ -4,7 +4,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Patterns in the form of `.gitignore`, as hatchling's library `pathspec` applies them.
+/// Matches paths against `.gitignore`-style patterns, following the `pathspec` library that
+/// hatchling uses.
 record GitignorePatterns(List<IgnoreRule> rules) {
   record IgnoreRule(BoundedGlobMatcher glob, boolean isNegated, boolean directoriesOnly) {}
 
@@ -23,13 +24,14 @@ record GitignorePatterns(List<IgnoreRule> rules) {
             .toList());
   }
 
-  /// The last pattern that matches decides. One that frees a folder does not outweigh one that
-  /// names the file.
+  /// Returns true if the patterns match the path. The last matching pattern wins, except that a
+  /// negated directory pattern cannot override a pattern that matches the file itself.
   boolean matches(String path) {
     return matches(path, false);
   }
 
-  /// Since `pathspec` 1.0, no pattern for a folder outweighs one that names the file.
+  /// Returns true if the path matches in both old and new versions of the `pathspec` library. Since
+  /// version 1.0, a directory pattern never overrides a pattern that matches the file itself.
   boolean matchesInAllPathspecVersions(String path) {
     return matches(path, false) && matches(path, true);
   }

@@ -16,9 +16,10 @@ import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// hatchling reads `[tool.hatch]`, `hatch.toml`, `.gitignore` and `.hgignore`.
+/// Predicts the wheel that hatchling builds, from `[tool.hatch]`, `hatch.toml`, `.gitignore` and
+/// `.hgignore`.
 final class HatchlingBackendSimulator implements BuildBackendSimulator {
-  /// These hooks write a version file or a description, and nothing else.
+  /// The hatch hooks that only write a version file or the package description.
   private static final Set<String> METADATA_ONLY_HOOKS =
       Set.of(
           "vcs", "version", "fancy-pypi-readme", "docstring-description", "versioningit-onbuild");
@@ -97,14 +98,17 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
             DeclaredProjectMetadata.UNKNOWN.withAdditional(
                 readRequirementsTxtHook(context, metadataHooks.tableAt("requirements_txt")),
                 PartiallyKnownList.unknown()));
-    // A build hook can add requirements too.
+    // A build hook that mentions `dependencies` may add requirements, so mark the requirement list
+    // as incomplete.
     return context.buildScripts().hasStringLiteral("dependencies")
         ? metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()))
         : metadata;
   }
 
-  /// General `sources` and `packages` move the files of the sdist too, so that a build of it misses
-  /// them. The published wheel then comes from the former layout.
+  /// Predicts the wheel contents from the layout that the project had before the sdist was built.
+  ///
+  /// Hatch's global `sources` and `packages` options also relocate files in the sdist. A build from
+  /// such an sdist misses those files, so the published wheel must come from the original layout.
   private static void addFilesFromOriginalLayout(
       BuildSimulationContext context,
       TomlTableReader buildSettings,
@@ -125,7 +129,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         });
   }
 
-  /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
+  /// Returns the named section of `hatch.toml`, falling back to the same section under
+  /// `[tool.hatch]` in `pyproject.toml`.
   static TomlTableReader readHatchSection(
       TomlTableReader hatchToml, TomlTableReader pyproject, String name) {
     return (hatchToml.has(name) ? hatchToml : pyproject.tableAt("tool.hatch")).tableAt(name);
@@ -168,7 +173,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
   }
 
-  /// What the plug-in hatch-requirements-txt reads.
+  /// Reads the requirements from the files configured for the hatch-requirements-txt plugin.
   private static PartiallyKnownList<DeclaredRequirement> readRequirementsTxtHook(
       BuildSimulationContext context, TomlTableReader hookSettings) {
     Function<String, Stream<DeclaredRequirement>> requirementsReader =

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The files that hatchling selects for one target. A target's option replaces the general one.
+/// Selects the files that hatchling includes in a build target (wheel or sdist). A target-specific
+/// option overrides the global option of the same name.
 final class HatchlingFileSelector {
   private static final Pattern ALWAYS_EXCLUDED_PATTERN =
       Pattern.compile(
@@ -35,7 +36,11 @@ final class HatchlingFileSelector {
   private final Map<String, String> prefixRewrites = new HashMap<>();
   private final Set<String> forceIncludedPaths = new HashSet<>();
 
-  /// @param includeVersionDependentFiles whether to select the files too that only some versions do
+  /// Creates a file selector for one hatch build target.
+  ///
+  /// @param targetName `wheel` or `sdist`
+  /// @param includeVersionDependentFiles true to also select files that only some versions of
+  ///   hatchling's `pathspec` library include
   HatchlingFileSelector(
       BuildSimulationContext context,
       TomlTableReader settings,
@@ -83,7 +88,8 @@ final class HatchlingFileSelector {
             source -> forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source))));
   }
 
-  /// The source `.` fits only paths that start with `./`, as those of an included `.` do.
+  /// Registers a path rewrite from hatch's `sources` option. The prefix `.` is ignored unless `.`
+  /// is explicitly included, because only then do hatchling's paths start with `./`.
   private void addPrefixRewrite(String sourcePrefix, String targetPrefix) {
     if (!sourcePrefix.matches("\\./?")
         || onlyIncludePaths.stream().map(ArchiveMemberPaths::normalize).anyMatch(String::isEmpty)) {
@@ -140,7 +146,7 @@ final class HatchlingFileSelector {
     return Optional.empty();
   }
 
-  /// The source of each path in the archive.
+  /// Returns the selected files as a map from archive path to source path.
   Map<String, String> selectFiles() {
     Map<String, String> files = new TreeMap<>();
     if (onlyIncludePaths.isEmpty()) {
@@ -212,8 +218,11 @@ final class HatchlingFileSelector {
                 : excludePatterns.matches(path)));
   }
 
-  /// The files that this sdist's `sources` moved, by their former paths. A file counts as moved if
-  /// the wheel's settings name its former package, or if the sdist would not pack it where it is.
+  /// Returns the files that hatch's `sources` option relocated in the sdist, as a map from original
+  /// path to sdist path.
+  ///
+  /// A file counts as relocated if the wheel settings name its original package, or if the sdist
+  /// settings would not select its current path.
   Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
     Set<String> sdistFiles = new HashSet<>(selectFiles().values());
     Set<String> wheelSourceDirectories =
@@ -244,7 +253,8 @@ final class HatchlingFileSelector {
     return relocatedFiles;
   }
 
-  /// Settings, readme and licences.
+  /// Returns true for top-level files that every sdist is assumed to include, such as build
+  /// settings, the readme and licenses.
   private static boolean isAlwaysInSdist(String path) {
     return !path.contains("/") && (!path.endsWith(".py") || path.equals("hatch_build.py"));
   }
@@ -257,7 +267,8 @@ final class HatchlingFileSelector {
     return explicitExcludePatterns.matches(path);
   }
 
-  /// The shortest source that fits decides.
+  /// Converts a source path to an archive path by applying hatch's `sources` option. The shortest
+  /// matching prefix wins.
   String toArchivePath(String path) {
     return ArchiveMemberPaths.ancestorDirectories(path).reversed().stream()
         .filter(prefixRewrites::containsKey)

@@ -13,12 +13,11 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Marker.Comparison;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Decides by their form whether one requirement's markers imply those of others. No environment is
-/// sampled.
+/// Decides symbolically whether the environment markers of one requirement imply the markers of
+/// other requirements.
 ///
-/// Each comparison is a condition of its own, which only the same comparison meets. The exception
-/// is Python's version against plain numbers: those cut the releases into ranges, and every range
-/// is checked.
+/// Most comparisons are treated as independent Boolean conditions. Numeric comparisons of the
+/// Python version split the versions into ranges, and every range is checked.
 final class MarkerImplicationSolver {
   private static final int MAX_STEPS = 200_000;
   private static final Pattern NUMERIC_VERSION_PATTERN =
@@ -26,7 +25,8 @@ final class MarkerImplicationSolver {
   private static final Pattern MINOR_VERSION_LIST_PATTERN =
       Pattern.compile("(\\d\\.\\d{1,2}[ ,]*+){1,50}");
 
-  /// Each has one value, which every installer compares as text.
+  /// The marker variables that have a single value, which every installer compares as a plain
+  /// string.
   private static final Set<String> STRING_MARKER_VARIABLES =
       Set.of(
           "os_name",
@@ -47,7 +47,8 @@ final class MarkerImplicationSolver {
     return stepCount;
   }
 
-  /// Whether one of the others applies wherever the line does. False if that takes too many steps.
+  /// Returns true if at least one of the alternatives applies in every environment where the
+  /// requirement applies. Returns false if the proof exceeds [#MAX_STEPS].
   boolean implies(DeclaredRequirement requirement, List<DeclaredRequirement> alternatives) {
     try {
       List<Set<Comparison>> conclusionClauses =
@@ -75,7 +76,8 @@ final class MarkerImplicationSolver {
     }
   }
 
-  /// The ways in which all these markers hold, each with the comparisons that it needs.
+  /// Converts the conjunction of the markers to disjunctive normal form. The markers are true if
+  /// all comparisons in any one returned set are true.
   private List<Set<Comparison>> toDisjunctiveNormalForm(List<Marker> markers) {
     List<Set<Comparison>> clauses = List.of(Set.of());
     for (Marker marker : markers) {
@@ -118,7 +120,8 @@ final class MarkerImplicationSolver {
             || assumptions.stream().anyMatch(assumption -> followsFrom(comparison, assumption));
   }
 
-  /// `os_name == "nt"` decides every test of that text, and any named extra is not the empty one.
+  /// Returns true if the assumed equality implies the comparison. For example, `os_name == "nt"`
+  /// implies `os_name != "posix"`, and `extra == "test"` implies `extra != ""`.
   private static boolean followsFrom(Comparison comparison, Comparison assumption) {
     String variable = DeclaredRequirement.variableNameOf(comparison);
     return Stream.of(comparison, assumption)
@@ -148,7 +151,8 @@ final class MarkerImplicationSolver {
             : !comparison.operator().equals("==="));
   }
 
-  /// A supported release of Python from each range.
+  /// Returns marker environments with at least one supported Python version from each range that
+  /// the comparisons distinguish.
   private List<Map<String, String>> selectRepresentativePythons(Stream<Comparison> comparisons) {
     String versionBounds =
         comparisons

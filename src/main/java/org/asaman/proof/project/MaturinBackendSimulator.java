@@ -12,8 +12,8 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 
-/// maturin installs the Python package beside a crate, and one compiled module or the crate's
-/// programs.
+/// Predicts the wheel that maturin builds: the project's Python packages, plus the extension module
+/// or executables compiled from the Rust crate.
 final class MaturinBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
@@ -118,7 +118,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
             .flatMap(name -> projectFiles.listFiles(pythonSourceRoot + "/" + name).stream())
             .toList()) {
       if (!isIgnored(projectFiles, path, ".ignore", ignoreFileCache)) {
-        // `.gitignore` counts only inside a repository, and old versions skip all machine code.
+        // The file may or may not be in the wheel: maturin applies `.gitignore` only inside a Git
+        // repository, and old maturin versions skip compiled files.
         boolean mayBeOmitted =
             isIgnored(projectFiles, path, ".gitignore", ignoreFileCache)
                 || path.matches(".*\\.(so|pyd|pyc|dll|dylib)");
@@ -144,9 +145,11 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
                     : projectFiles.globFiles(pattern, true))
                 .stream())
         .forEach(path -> {
-          // Only newer versions take the folder of Python's sources off an included file.
+          // Only newer maturin versions strip the `python-source` prefix from an included file, so
+          // allow both paths.
           String relativePath = TrackingProjectFileReader.relativize(pythonSourceRoot, path);
-          // Some leave out the files of the top folder, and all that are outside that of Python.
+          // Some maturin versions omit top-level files and files outside `python-source`, so such
+          // files are optional.
           predictedContents.addFile(
               relativePath,
               path,
@@ -157,7 +160,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         });
   }
 
-  /// Adds the package that maturin writes around the extension of a pure Rust project.
+  /// Adds the `__init__.py` and type stub with which maturin wraps the extension module of a pure
+  /// Rust project.
   private static void addGeneratedPackage(
       BuildSimulationContext context, String extensionPath, String manifestPath) {
     TrackingProjectFileReader projectFiles = context.projectFiles();
@@ -167,7 +171,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.py",
         "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
             .replace("@", name));
-    // An sdist moves `pyproject.toml` out of a workspace's crate, and leaves the stub there.
+    // Also look for the type stub next to `Cargo.toml`. In the sdist of a Cargo workspace,
+    // `pyproject.toml` moves to the root but the stub stays in the crate.
     context.addFilesToWheel(
         projectFiles.hasFile(name + ".pyi")
             ? name + ".pyi"
@@ -199,7 +204,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
                 ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
   }
 
-  /// cffi and uniffi generate their Python, and name their library, while they build.
+  /// Marks the predicted contents as incomplete for cffi and uniffi bindings, which generate Python
+  /// files and choose the library name at build time.
   private static void allowGeneratedBindings(
       PredictedWheelContents predictedContents, TomlTableReader settings) {
     if (settings
@@ -243,7 +249,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         .filter(path -> !path.isEmpty());
   }
 
-  /// The crate's manifest, if the settings name it.
+  /// Returns the path of `Cargo.toml` from `tool.maturin.manifest-path`, if set.
   static Optional<String> findConfiguredManifestPath(TomlTableReader pyproject) {
     return pyproject.tableAt("tool.maturin").optionalString("manifest-path");
   }

@@ -17,8 +17,8 @@ import org.asaman.proof.project.SetupPyExpressionValue.DictValue;
 import org.asaman.proof.project.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The options of setuptools, by their names in `setup()`. `pyproject.toml` outweighs `setup.py`,
-/// and that outweighs `setup.cfg`.
+/// The setuptools options of a project, keyed by their `setup()` argument names. `pyproject.toml`
+/// overrides `setup.py`, which overrides `setup.cfg`.
 final class MergedSetuptoolsOptions {
   final IniFile setupCfg;
   final Optional<PythonAstNode> setupPyAst;
@@ -27,7 +27,8 @@ final class MergedSetuptoolsOptions {
   private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
   private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
 
-  /// The folders in which a search found packages, where the settings name none.
+  /// The `package_dir` entries implied by the `where` option of `packages.find`, as a map from
+  /// package name to directory.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
   MergedSetuptoolsOptions(TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
@@ -40,7 +41,8 @@ final class MergedSetuptoolsOptions {
                 setupPyAst.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())),
                 projectFiles)
             : SetupPyExpressionValue.ofDict(Map.of());
-    // These plug-ins take their options from sections of their own.
+    // The pbr and d2to1 plugins supply more options from their own `setup.cfg` sections, so treat
+    // the arguments as incomplete.
     if (setupArguments.entries().containsKey("pbr")
         || setupArguments.entries().containsKey("d2to1")) {
       setupArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
@@ -64,7 +66,8 @@ final class MergedSetuptoolsOptions {
             .orElseThrow());
   }
 
-  /// Whether `setup()` may get arguments that nothing here could work out.
+  /// Returns true if `setup()` may receive keyword arguments that static analysis could not
+  /// determine.
   boolean mayHaveUnknownArguments() {
     return !setupArguments.unknownEntrySources().isEmpty();
   }
@@ -150,7 +153,7 @@ final class MergedSetuptoolsOptions {
         });
   }
 
-  /// Reads one option of the section `[options]`, if it is there.
+  /// Parses and stores one option from the `[options]` section of `setup.cfg`, if present.
   private void readSetupCfgOption(String name, Function<String, SetupPyExpressionValue> parser) {
     setupCfg
         .option("options", name)

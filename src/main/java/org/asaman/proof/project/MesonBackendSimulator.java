@@ -16,8 +16,8 @@ import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// meson-python installs what `meson.build` says: the plan is open. Only the plain lists of
-/// `install_sources` are read.
+/// Predicts the wheel that meson-python builds. The prediction is incomplete, because only literal
+/// file lists passed to `install_sources` in `meson.build` are evaluated.
 final class MesonBackendSimulator implements BuildBackendSimulator {
   private static final Set<String> COMPILING_FUNCTIONS =
       Set.of(
@@ -64,7 +64,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
       }
     }
-    // A folder without a script of its own is installed whole, or not at all.
+    // A directory without its own `meson.build` is installed either completely or not at all.
     conventionalFiles.forEach((path, entry) -> {
       if (!listedSources.contains(entry.sourcePath())) {
         boolean directoryHasBuildFile =
@@ -85,7 +85,10 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }
 
-  /// @param isConditional whether a build may skip it
+  /// A `meson.build` file to analyze.
+  ///
+  /// @param isConditional true if the file is included from inside an `if` block, so a build may
+  ///   skip it
   private record MesonBuildFile(String path, boolean isConditional) {
     List<MesonBuildFile> listSubdirectoryBuildFiles(BuildSimulationContext context) {
       return context.projectFiles().listChildren(ArchiveMemberPaths.parentDirectory(path)).stream()
@@ -94,7 +97,8 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     }
   }
 
-  /// The folder that a call installs to, if it is a plain string.
+  /// Returns the `subdir:` argument (the install directory) of a Meson call, if the argument is a
+  /// string literal.
   private static Optional<String> findSubdirArgument(List<PythonToken> callTokens) {
     int subdirIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.NAME, "subdir"));
     return subdirIndex >= 0
@@ -105,7 +109,8 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         : Optional.empty();
   }
 
-  /// Returns the scripts that this one runs.
+  /// Records the sources and compile targets that a `meson.build` file declares. Returns the build
+  /// files included through `subdir()`.
   private static List<MesonBuildFile> analyzeBuildFile(
       BuildSimulationContext context,
       MesonBuildFile buildFile,

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// What settings say of a list, such as the requirements.
+/// A list from a project's build settings, such as the requirements, that static analysis may
+/// determine only in part.
 ///
-/// @param certainItems what every build has
-/// @param possibleItems those, and what a build has under some condition
-/// @param mayHaveUnknownItems whether code may add more
+/// @param certainItems the items present in every build
+/// @param possibleItems the certain items, plus the items present only under some conditions
+/// @param mayHaveUnknownItems true if build code may add further items
 public record PartiallyKnownList<T>(
     List<T> certainItems, List<T> possibleItems, boolean mayHaveUnknownItems) {
   public static <T> PartiallyKnownList<T> of(Collection<T> items) {

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// pdm-backend collects the files that its patterns name. The more specific pattern wins.
+/// Predicts the wheel that pdm-backend builds from its include and exclude patterns. If both kinds
+/// match a path, the more specific pattern wins.
 final class PdmBackendSimulator implements BuildBackendSimulator {
   private static final Comparator<String> BY_SPECIFICITY =
       Comparator.comparingInt((String pattern) -> splitIntoSegments(pattern).size())
@@ -29,7 +30,8 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     TrackingProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     TomlTableReader pdmSettings = context.pyproject().tableAt("tool.pdm");
-    // pdm-pep517 had these options one table higher, and `build` named a script.
+    // The older pdm-pep517 backend kept the build options directly in `[tool.pdm]`, where `build`
+    // was the path of a script.
     TomlTableReader buildSettings =
         pdmSettings.isTable("build") ? pdmSettings.table("build") : pdmSettings;
     List<String> includes = new ArrayList<>(buildSettings.strings("includes"));
@@ -61,7 +63,8 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
         selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed());
     predictedContents.sdistOmissionFilter = path -> !sdistFiles.contains(path);
     excludes.addAll(sdistOnlyPatterns);
-    // If several patterns name a path, chance decides which one counts.
+    // pdm-backend picks arbitrarily among several patterns that match a path. Require only the
+    // files that are selected in both priority orders.
     selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY)
         .forEach(path ->
             predictedContents.addFile(
@@ -94,7 +97,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     }
     predictedContents.markIncomplete();
     predictedContents.compileTargets.inferFromNativeSources(projectFiles);
-    // A hook may change even static metadata.
+    // A build hook may modify even static metadata, so mark the requirement list as incomplete.
     return metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
   }
 
@@ -124,7 +127,10 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     }
   }
 
-  /// @param patternPriority by which the greatest of the includes that name a path counts
+  /// Returns the files that the include and exclude patterns select.
+  ///
+  /// @param patternPriority ranks include patterns that match the same path; the highest-ranked
+  ///   pattern applies
   private static Set<String> selectFiles(
       TrackingProjectFileReader projectFiles,
       List<String> includes,
@@ -156,7 +162,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// The pattern that names each path.
+  /// Maps each path that the globs match to the matching glob with the highest priority.
   private static Map<String, String> expandGlobs(
       TrackingProjectFileReader projectFiles,
       List<String> patterns,

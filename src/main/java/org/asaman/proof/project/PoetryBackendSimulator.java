@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// poetry-core reads `[tool.poetry]`. The `setup.py` that its old versions generate says nothing
-/// more.
+/// Predicts the wheel that poetry-core builds from `[tool.poetry]`. The `setup.py` that old Poetry
+/// versions generate is ignored, because it only repeats those settings.
 final class PoetryBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
@@ -26,7 +26,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             .collect(Collectors.toSet());
     Set<String> wheelOnlyFiles = new HashSet<>();
     addPackages(context, poetrySettings, excludedFiles, wheelOnlyFiles);
-    // An included file of a package keeps its place there, even if a pattern excludes it.
+    // A package file that matches both `include` and `exclude` is still installed inside its
+    // package.
     predictedContents.addOptionalPackageFiles(
         projectFiles,
         path -> formatsByIncludedFile.containsKey(path) && excludedFiles.contains(path));
@@ -36,7 +37,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             .collect(Collectors.toSet());
     formatsByIncludedFile.forEach((path, formats) -> {
       if (!packageFiles.contains(path)) {
-        // Before version 2, a pattern without a format also applied to the wheel in some cases.
+        // Before poetry-core 2, an `include` without a `format` sometimes applied to the wheel too,
+        // so such files are optional.
         predictedContents.addFile(
             path,
             path,
@@ -65,7 +67,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         : metadata;
   }
 
-  /// Maps each file that `include` may put in the wheel to the formats that its pattern names.
+  /// Returns the files that Poetry's `include` option may add to the wheel, each mapped to the
+  /// `format` list of its pattern.
   private static Map<String, List<String>> findIncludedFiles(
       BuildSimulationContext context, TomlTableReader poetrySettings) {
     TrackingProjectFileReader projectFiles = context.projectFiles();
@@ -85,9 +88,10 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
     return formatsByIncludedFile;
   }
 
-  /// Installs the listed packages, or else the module that is named after the project.
+  /// Adds the configured `packages` to the predicted wheel, defaulting to the module named after
+  /// the project.
   ///
-  /// @param wheelOnlyFiles receives the files that the sdist leaves out
+  /// @param wheelOnlyFiles receives the files that belong in the wheel but not in the sdist
   private static void addPackages(
       BuildSimulationContext context,
       TomlTableReader poetrySettings,
@@ -140,7 +144,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             predictedContents.addFile(".data/scripts/" + ArchiveMemberPaths.fileName(path), path));
   }
 
-  /// Version 1 needs a name in its own table, and ignores `[project]`.
+  /// Returns true if poetry-core 1.x could build the project. The build requirements must permit
+  /// 1.x, and `tool.poetry.name` must be set because 1.x ignores `[project]`.
   private static boolean mayUsePoetryCore1(BuildSimulationContext context) {
     return context.pyproject().tableAt("tool.poetry").has("name")
         && context.pyproject().tableAt("build-system").strings("requires").stream()

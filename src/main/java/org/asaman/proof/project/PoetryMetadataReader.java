@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
-/// The requirements and entry points of `[tool.poetry]`.
+/// Reads a Poetry project's requirements and entry points from `[tool.poetry]` and `[project]`.
 final class PoetryMetadataReader {
   private PoetryMetadataReader() {}
 
@@ -70,8 +70,8 @@ final class PoetryMetadataReader {
             Optional.empty(),
             requirements,
             entryPoints);
-    // Poetry falls back to its own table without `dynamic`, and before version 2 ignored
-    // `[project]`.
+    // Merge both tables. Poetry falls back to `[tool.poetry]` even for fields not marked `dynamic`,
+    // and Poetry 1.x ignores `[project]`.
     return !pyproject.has("project")
         ? legacyMetadata
         : DeclaredProjectMetadata.fromPyproject(
@@ -106,7 +106,8 @@ final class PoetryMetadataReader {
     return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
   }
 
-  /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.
+  /// Returns the entry point targets that Poetry may write for a script table. Only some Poetry
+  /// versions append the `extras`, and Poetry 2 ignores `callable`.
   private static PartiallyKnownList<String> readScriptTargets(TomlTableReader script) {
     if (script.optionalString("type").equals(Optional.of("file"))) {
       return PartiallyKnownList.of(List.of());
@@ -142,7 +143,8 @@ final class PoetryMetadataReader {
                     .optionalString("platform")
                     .map("sys_platform == '%s'"::formatted)
                     .orElse(""));
-    // Versions of Poetry disagree on whether `>3.8` means the minor version or the full one.
+    // Depending on its version, Poetry translates `python = ">3.8"` to `python_version` or
+    // `python_full_version`. Allow both markers.
     DeclaredRequirement withMinorVersionMarker =
         requirement.withMarker(toPythonVersionMarker(dependencyTable, "python_version"));
     DeclaredRequirement withFullVersionMarker =
@@ -170,7 +172,9 @@ final class PoetryMetadataReader {
         .collect(Collectors.joining(" or "));
   }
 
-  /// Old versions make every requirement optional that an extra lists.
+  /// Returns the requirements with a copy for each extra that lists them. The unconditional
+  /// requirement then becomes uncertain, because old Poetry versions treat every dependency of an
+  /// extra as optional.
   private static PartiallyKnownList<DeclaredRequirement> assignToExtras(
       PartiallyKnownList<DeclaredRequirement> requirements,
       List<String> extras,

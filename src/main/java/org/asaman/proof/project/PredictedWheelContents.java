@@ -18,27 +18,29 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.PathMappedFileTree;
 
-/// What a build of a project installs, and from which files. A [BuildBackendSimulator] fills it in.
+/// The files that a project's wheel is predicted to install, each with its source file. A
+/// [BuildBackendSimulator] fills in the prediction.
 ///
-/// Installed paths are those of [WheelFileTree#toInstalledLayout].
+/// Installed paths use the format of [WheelFileTree#toInstalledLayout].
 public final class PredictedWheelContents {
-  /// Whether a wheel must have a file.
+  /// Specifies whether a predicted file must be present in the wheel.
   public enum ExpectedPresence {
     ALWAYS,
-    /// The settings select it, but the project's own commands may leave it out of the wheel.
+    /// The build settings select the file, but a custom setuptools command may omit the file from
+    /// the wheel.
     LISTED,
-    /// If the wheel has any module of the same folder.
+    /// The file is required only if the wheel contains a module from the same directory.
     WITH_FOLDER,
-    /// It depends on build code, on the system, or on the version of the backend.
+    /// The file may be absent, depending on build code, the platform or the backend version.
     OPTIONAL
   }
 
-  /// One installed file.
+  /// A file that the wheel is predicted to contain, with the path of its source file.
   public record PredictedFile(String sourcePath, ExpectedPresence presence) {}
 
   private final NavigableMap<String, PredictedFile> files = new TreeMap<>();
 
-  /// The source folder of each installed folder that holds a file of the project.
+  /// Maps each installed directory of the project to the corresponding source directory.
   private final Map<String, String> sourceDirByInstalledDir = new HashMap<>();
 
   private final Supplier<Set<String>> packageSourceDirectories =
@@ -54,14 +56,16 @@ public final class PredictedWheelContents {
   final Map<String, String> generatedTextByPath = new TreeMap<>();
   final DeclaredCompileTargets compileTargets = new DeclaredCompileTargets();
 
-  /// The files of the source that its sdist may leave out, although a wheel has them.
+  /// Tests whether the build settings allow a source file to be in the wheel but missing from the
+  /// sdist.
   Predicate<String> sdistOmissionFilter = _ -> false;
 
   void addFile(String installedPath, String sourcePath) {
     addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
   }
 
-  /// A later file replaces an earlier one, unless the wheel needs it less.
+  /// Adds a file to the prediction. An existing entry at the same path is replaced only if
+  /// `presence` is `ALWAYS` or stricter than that entry's presence.
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
     String path =
         ArchiveMemberPaths.normalize(installedPath).replaceFirst("^\\.data/(pure|plat)lib/", "");
@@ -81,7 +85,8 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Claims a folder that only the build fills.
+  /// Registers a directory as one of the project's packages, even if the build generates all of the
+  /// directory's files.
   void addPackageDirectory(String installedDirectory, String sourceDirectory) {
     sourceDirByInstalledDir.putIfAbsent(
         ArchiveMemberPaths.toDirectoryPath(installedDirectory),
@@ -95,12 +100,14 @@ public final class PredictedWheelContents {
             file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
   }
 
-  /// Notes that code decides what the build installs.
+  /// Records that build code decides which files are installed, so the predicted file list may be
+  /// incomplete.
   void markIncomplete() {
     isIncomplete = true;
   }
 
-  /// Allows those other files in the project's packages that build code may install.
+  /// Adds the source files inside the project's packages that match the filter as optional files,
+  /// because build code may install them.
   void addOptionalPackageFiles(
       TrackingProjectFileReader projectFiles, Predicate<String> sourceFilter) {
     Map<String, String> installedDirBySourceDir = new HashMap<>();
@@ -123,7 +130,8 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// A file that a build may leave out never takes the place of a module that it installs.
+  /// Removes optional files that could shadow a required module on import, such as an optional
+  /// `foo/__init__.py` next to a required `foo.py`.
   void removeShadowingFiles() {
     Set<String> requiredModules = new HashSet<>();
     files.forEach((path, entry) ->
@@ -143,19 +151,20 @@ public final class PredictedWheelContents {
     return Collections.unmodifiableNavigableMap(files);
   }
 
-  /// The planned files of a source, by installed path.
+  /// Returns a view of the source tree in which each predicted file appears at its installed path.
   public PathMappedFileTree toInstalledTree(FileTree sourceTree) {
     NavigableMap<String, String> sourceByInstalledPath = new TreeMap<>();
     files.forEach((path, entry) -> sourceByInstalledPath.put(path, entry.sourcePath()));
     return new PathMappedFileTree(sourceTree, sourceByInstalledPath);
   }
 
-  /// Whether code decides, so that the list of files is not the backend's own.
+  /// Returns true if build code decides which files are installed, so the predicted file list may
+  /// be incomplete.
   public boolean isIncomplete() {
     return isIncomplete;
   }
 
-  /// Whether a path is inside one of the project's own packages.
+  /// Returns true if the installed path is inside one of the project's packages.
   public boolean isInstalledPathInPackage(String installedPath) {
     return !installedPath.startsWith(".")
         && ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
@@ -163,7 +172,8 @@ public final class PredictedWheelContents {
                 !directory.isEmpty() && sourceDirByInstalledDir.containsKey(directory));
   }
 
-  /// Where the source would have an installed file. It may not exist.
+  /// Returns the source path that corresponds to an installed path. The source file does not
+  /// necessarily exist.
   public Optional<String> findSourcePath(String installedPath) {
     return Optional.ofNullable(files.get(installedPath))
         .map(PredictedFile::sourcePath)
@@ -178,18 +188,20 @@ public final class PredictedWheelContents {
                         + installedPath.substring(directory.length())));
   }
 
-  /// Whether a path of the source is inside one of the project's packages.
+  /// Returns true if the source path is inside one of the project's packages.
   public boolean isSourcePathInPackage(String sourcePath) {
     return ArchiveMemberPaths.ancestorDirectories(sourcePath).stream()
         .anyMatch(packageSourceDirectories.get()::contains);
   }
 
-  /// Whether the settings let the sdist leave out a file that a wheel has.
+  /// Returns true if the build settings allow the source file to be in the wheel but missing from
+  /// the sdist.
   public boolean mayBeOmittedFromSdist(String sourcePath) {
     return sdistOmissionFilter.test(sourcePath);
   }
 
-  /// Whether the settings name a path, in the source or installed, as a file for the version.
+  /// Returns true if the build is configured to write the package version to this file. Accepts a
+  /// source path or an installed path.
   public boolean isVersionFile(String path) {
     return versionFiles.contains(path);
   }
@@ -200,17 +212,18 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// The project's own template, from which setuptools-scm writes a path of the source.
+  /// Returns the custom template from which setuptools-scm generates the given version file, if one
+  /// is configured.
   public Optional<String> findVersionTemplate(String sourcePath) {
     return Optional.ofNullable(versionTemplates.get(sourcePath));
   }
 
-  /// The namespace packages of setuptools' old kind.
+  /// Returns the packages listed in setuptools' legacy `namespace_packages` option.
   public Set<String> legacyNamespacePackages() {
     return Collections.unmodifiableSet(legacyNamespacePackages);
   }
 
-  /// The text that the build writes at an installed path.
+  /// Returns the content of the file that the build generates at the given path, if known.
   public Optional<String> findGeneratedText(String installedPath) {
     return Optional.ofNullable(generatedTextByPath.get(installedPath));
   }

@@ -18,7 +18,8 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The project's own code that a build runs, such as `setup.py` or a hook.
+/// Scans the scripts that a project's build runs, such as `setup.py` or a build hook, for the names
+/// they use and for file writes.
 public final class ProjectBuildScripts {
   private static final int MAX_SCANNED_FILES = 200;
   private static final int MAX_NON_PYTHON_SCRIPTS = 1000;
@@ -53,18 +54,18 @@ public final class ProjectBuildScripts {
     }
   }
 
-  /// Notes a further script, which one of the [#entryScripts] runs.
+  /// Registers a script that the build runs indirectly, such as a nested `meson.build`.
   void addHelperScript(String path) {
     helperScripts.add(path);
   }
 
-  /// Notes a build hook that another package provides.
+  /// Registers a build hook that a third-party plugin provides.
   void addPlugin(String name) {
     plugins.add(name);
   }
 
-  /// The file or plug-in that may write files during a build. It is a hint for readers, and grants
-  /// nothing.
+  /// Returns the first build script or plugin that may write files during the build. The name is
+  /// only shown as a hint and never affects the verdict.
   public Optional<String> findFileWritingHook() {
     return Stream.concat(
             entryScripts.stream()
@@ -76,43 +77,47 @@ public final class ProjectBuildScripts {
         .findFirst();
   }
 
-  /// Notes a module that the build imports.
+  /// Records that the build imports the given module.
   void addImportedModule(String module) {
     wordsIncludingComments.add(ArchiveMemberPaths.topLevelName(module));
     wordsInCode.add(ArchiveMemberPaths.topLevelName(module));
   }
 
-  /// The files that a build starts with.
+  /// Returns the paths of the scripts that the build backend runs directly.
   public Set<String> entryScripts() {
     return Collections.unmodifiableSet(entryScripts);
   }
 
-  /// Whether the code, or a helper that it imports, may name a file or folder. This can only
-  /// refuse.
+  /// Returns true if a build script or imported helper may refer to the file or directory name.
+  /// Docstrings and comments can match too, so use the result only to reject a file, never to allow
+  /// one.
   public boolean mayReferTo(String name) {
     scanPendingScripts();
     return wordsIncludingComments.contains(name);
   }
 
-  /// The same outside comments and docstrings, so this may grant something.
+  /// Returns true if the build scripts mention the name outside comments and docstrings. Unlike
+  /// [#mayReferTo], the result may be used to allow a file.
   public boolean mentionsInCode(String name) {
     scanPendingScripts();
     return wordsInCode.contains(name);
   }
 
-  /// Whether the code may change files before the backend copies them.
+  /// Returns true if the build scripts may modify files before the backend copies the files into
+  /// the wheel.
   public boolean mayWriteFiles() {
     scanPendingScripts();
     return hasFileWritingCall;
   }
 
-  /// Whether the code has exactly this string.
+  /// Returns true if a build script contains a string literal equal to `text`.
   public boolean hasStringLiteral(String text) {
     scanPendingScripts();
     return stringLiterals.contains(text);
   }
 
-  /// Whether a string or an import of the code has a file or folder of this name in its path.
+  /// Returns true if a string or import in the build scripts has `name` as a path segment, such as
+  /// `data` in `"src/data/x.txt"`.
   public boolean referencesPathSegment(String name) {
     return referencedPathSegments.get().contains(name);
   }
@@ -175,10 +180,11 @@ public final class ProjectBuildScripts {
 
   private static boolean isFileWritingCall(PythonAstNode call) {
     PythonAstNode function = call.child(0);
-    // A plain name may be imported from a module such as `os`.
+    // Treat an unqualified call such as `remove(...)` as if the function were imported from `os`.
     String receiverName =
         function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.child(0).text() : "os";
-    // That of a string takes two arguments, that of a path one.
+    // A `replace` call with one argument is `Path.replace`, which moves a file. `str.replace` takes
+    // two arguments.
     if (function.text().equals("replace") && call.children().size() == 2) {
       return true;
     }

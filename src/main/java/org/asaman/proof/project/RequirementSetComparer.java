@@ -18,7 +18,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Compares requirements by what they install, since backends rewrite versions and markers.
+/// Compares sets of requirements by meaning rather than by text, because build backends rewrite
+/// version specifiers and markers.
 ///
 /// [MarkerImplicationSolver] compares the markers.
 public final class RequirementSetComparer {
@@ -40,10 +41,10 @@ public final class RequirementSetComparer {
       requirementsByPackage;
   private long stepCount;
 
-  /// The requirements of one project.
+  /// Creates a comparer for the requirements of one project.
   ///
-  /// @param requiresPython those that the project supports; a backend may drop a marker that holds
-  ///   for all
+  /// @param requiresPython the supported Python versions; a backend may drop a marker that is true
+  ///   for every supported version
   public RequirementSetComparer(
       Collection<DeclaredRequirement> requirements,
       ProjectName projectName,
@@ -56,7 +57,7 @@ public final class RequirementSetComparer {
             .collect(Collectors.groupingBy(DeclaredRequirement::requiredPackage));
   }
 
-  /// Those of these lines that require anything that this set does not.
+  /// Returns the elements of `otherRequirements` that this comparer's requirements do not imply.
   public List<DeclaredRequirement> findUncovered(List<DeclaredRequirement> otherRequirements) {
     return otherRequirements.stream()
         .filter(requirement ->
@@ -67,8 +68,9 @@ public final class RequirementSetComparer {
         .toList();
   }
 
-  /// The same for published lines. A backend may drop a line that no supported Python needs, but it
-  /// adds none.
+  /// Returns the published requirements that the project does not declare. Unlike [#findUncovered],
+  /// also reports an undeclared package whose marker matches no supported Python, because backends
+  /// never add such requirements.
   public List<DeclaredRequirement> findUndeclared(List<DeclaredRequirement> publishedRequirements) {
     Set<DeclaredRequirement> uncoveredRequirements =
         new HashSet<>(findUncovered(publishedRequirements));
@@ -86,7 +88,8 @@ public final class RequirementSetComparer {
         && !requirement.mayApplyWithoutExtras();
   }
 
-  /// hatchling replaces a project's own extras by their requirements.
+  /// Returns the requirements plus the expansion of self-references such as `myproject[test]`.
+  /// hatchling replaces each self-reference with the requirements of that extra.
   private List<DeclaredRequirement> expandSelfReferences(
       List<DeclaredRequirement> declaredRequirements) {
     List<DeclaredRequirement> expandedRequirements = new ArrayList<>(declaredRequirements);
@@ -132,7 +135,8 @@ public final class RequirementSetComparer {
     return expandedRequirements.stream();
   }
 
-  /// Beyond the limit of work, only equal markers count as equal.
+  /// Returns true once the comparison has exceeded [#MAX_STEPS]. After that, specifiers and markers
+  /// match only if they are identical.
   private boolean isStepLimitExceeded() {
     return stepCount > MAX_STEPS;
   }
@@ -150,7 +154,8 @@ public final class RequirementSetComparer {
                   == comparison.operator().equals("==")
               ? ALWAYS_TRUE_MARKER
               : ALWAYS_FALSE_MARKER;
-      // It now speaks of another extra than the user's, so it equals no other comparison.
+      // This comparison tests the extra being expanded, not the extra that the user requested.
+      // Replace it with a placeholder that cannot match an ordinary `extra` comparison.
       case Marker.Comparison comparison
           when DeclaredRequirement.variableNameOf(comparison).equals("extra") ->
           new Marker.Comparison(
@@ -184,7 +189,8 @@ public final class RequirementSetComparer {
     return isImplied;
   }
 
-  /// Whether two sets of alternatives allow the same versions.
+  /// Returns true if both lists allow the same versions. A list allows a version if any of its
+  /// specifier sets does.
   public static boolean allowSameVersions(
       List<VersionSpecifierSet> first, List<VersionSpecifierSet> second) {
     String combinedText = first + " " + second;
@@ -198,7 +204,8 @@ public final class RequirementSetComparer {
                     == second.stream().anyMatch(specifiers -> specifiers.contains(version)));
   }
 
-  /// Installers then take pre-releases too.
+  /// Returns true if any specifier contains a pre-release version, which makes installers accept
+  /// pre-releases.
   private static boolean mentionsPrerelease(List<VersionSpecifierSet> specifierSets) {
     return VERSION_PATTERN
         .matcher(specifierSets.toString())
@@ -207,7 +214,8 @@ public final class RequirementSetComparer {
         .anyMatch(Version::isPrerelease);
   }
 
-  /// The versions in a text, and their neighbours on both sides.
+  /// Returns the versions found in the text, plus versions just below and above each, as sample
+  /// values for comparing specifiers.
   static Stream<String> generateBoundaryVersions(String text) {
     Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
     VERSION_PATTERN

@@ -5,7 +5,8 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// scikit-build-core copies packages, and CMake installs whatever it likes: the plan is open.
+/// Predicts the Python packages that scikit-build-core copies into a wheel. The prediction is
+/// incomplete, because CMake can install arbitrary files.
 final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {

@@ -22,8 +22,8 @@ import org.asaman.proof.project.SetupPyExpressionValue.Symbol;
 import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The operators, methods and library functions that a [SetupPyStaticEvaluator] can follow. Paths
-/// start at the project's folder.
+/// Implements the Python operators, methods and library functions that [SetupPyStaticEvaluator]
+/// supports. File paths are relative to the project root.
 record SetupPyBuiltinEvaluator(
     TrackingProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
   private static final Pattern FORMAT_PLACEHOLDER_PATTERN = Pattern.compile("%s|\\{}");
@@ -34,7 +34,7 @@ record SetupPyBuiltinEvaluator(
           "PEP420PackageFinder.find",
           "find_namespace_packages");
 
-  /// What a loop over a value gets.
+  /// Returns the items that a Python `for` loop over the value would yield.
   List<SetupPyExpressionValue> iterate(SetupPyExpressionValue value) {
     List<SetupPyExpressionValue> items =
         switch (value) {
@@ -90,7 +90,7 @@ record SetupPyBuiltinEvaluator(
     return value.asText().map(this::createString).orElseGet(() -> new UnknownValue(List.of(value)));
   }
 
-  /// Applies something to each value that this may be.
+  /// Applies `mapper` to each possible value of an expression and merges the results.
   private static SetupPyExpressionValue mapAlternatives(
       SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> mapper) {
     return value.alternatives().stream()
@@ -190,7 +190,8 @@ record SetupPyBuiltinEvaluator(
     }
   }
 
-  /// Code that nothing here can follow may change a container in any way.
+  /// Marks a list or dict as having unknown contents, because code that cannot be analyzed may have
+  /// modified the container.
   private void markContentsUnknown(SetupPyExpressionValue value, SetupPyExpressionValue cause) {
     if (value instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
       evaluator.consumeSteps(items.size() / 4);
@@ -569,7 +570,7 @@ record SetupPyBuiltinEvaluator(
       SetupPyExpressionValue searchRoot,
       SetupPyExpressionValue excludeArgument,
       SetupPyExpressionValue includeArgument) {
-    // Python takes a single string letter by letter.
+    // If a string is passed instead of a list of patterns, Python iterates over its characters.
     Function<SetupPyExpressionValue, PartiallyKnownList<String>> toPatterns =
         value ->
             value instanceof StringValue(String text)

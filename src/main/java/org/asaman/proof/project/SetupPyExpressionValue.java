@@ -10,40 +10,42 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode;
 
-/// What an expression of `setup.py` may be, as far as that is known without running it.
+/// The value of an expression in `setup.py`, as far as static analysis can determine it.
 sealed interface SetupPyExpressionValue {
 
   record StringValue(String text) implements SetupPyExpressionValue {}
 
-  /// A path of `pathlib`, or an open file.
+  /// A `pathlib.Path` or an open file object.
   record PathValue(String path) implements SetupPyExpressionValue {}
 
-  /// A number, a constant, or the full name of something imported.
+  /// A number, a constant such as `None`, or an imported name such as `os.path.join`.
   record Symbol(String name) implements SetupPyExpressionValue {}
 
-  /// What only running the script would show.
+  /// A value that cannot be determined without running `setup.py`.
   ///
-  /// @param inputs what it was computed from
+  /// @param inputs the values from which this value was computed
   record UnknownValue(List<SetupPyExpressionValue> inputs) implements SetupPyExpressionValue {}
 
   record OneOf(List<SetupPyExpressionValue> alternatives) implements SetupPyExpressionValue {}
 
   record FunctionValue(PythonAstNode definition) implements SetupPyExpressionValue {}
 
-  /// An extension module, or the call of a compiler.
+  /// The result of a call such as `Extension(...)`, `cythonize(...)` or `mypycify(...)`.
   record CompileTarget(
       String calleeName, SetupPyExpressionValue name, SetupPyExpressionValue sources)
       implements SetupPyExpressionValue {}
 
-  /// A list, tuple or set.
+  /// A Python list, tuple or set.
   ///
-  /// @param creationBranch of the script that made it; a change in any other may not happen
+  /// @param creationBranch identifies the control flow branch that created the list; mutations in
+  ///   other branches are treated as conditional
   record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
       implements SetupPyExpressionValue {}
 
-  /// A dictionary.
+  /// A Python dict with string keys.
   ///
-  /// @param unknownEntrySources not empty if it may have more keys; holds what those come from
+  /// @param unknownEntrySources the values that may have contributed further entries; empty if all
+  ///   keys are known
   record DictValue(
       Map<String, SetupPyExpressionValue> entries,
       List<SetupPyExpressionValue> unknownEntrySources,
@@ -95,7 +97,8 @@ sealed interface SetupPyExpressionValue {
     return List.of(this);
   }
 
-  /// Containers are compared by identity: they may hold themselves.
+  /// Compares strings, symbols and paths by value. Other values are compared by identity, because a
+  /// container may contain itself.
   @SuppressWarnings("ReferenceEquality")
   default boolean isSameAs(SetupPyExpressionValue other) {
     return this == other
@@ -107,7 +110,7 @@ sealed interface SetupPyExpressionValue {
     return isSameAs(SetupPyConstantValues.ABSENT) || isSameAs(SetupPyConstantValues.NONE);
   }
 
-  /// The string or path that this certainly is.
+  /// Returns the text of this value if the value is a known string or path.
   default Optional<String> asText() {
     return switch (this) {
       case StringValue(String text) -> Optional.of(text);
@@ -116,7 +119,7 @@ sealed interface SetupPyExpressionValue {
     };
   }
 
-  /// Empty if it is not known.
+  /// Returns the result of Python's `bool()` for this value, or empty if the result is unknown.
   default Optional<Boolean> truthiness() {
     return switch (this) {
       case StringValue(String text) -> Optional.of(!text.isEmpty());

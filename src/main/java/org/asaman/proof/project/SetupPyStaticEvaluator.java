@@ -24,9 +24,10 @@ import org.asaman.proof.project.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.project.SetupPyExpressionValue.Symbol;
 import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 
-/// Works out the arguments that `setup.py` passes to `setup()`. Nothing runs: it follows literals
-/// through the script, takes both ways of every condition that it cannot decide, and calls the rest
-/// unknown.
+/// Determines the arguments that `setup.py` passes to `setup()`, without running the script.
+///
+/// The evaluator propagates literal values and follows both branches of any condition that it
+/// cannot decide. Unsupported expressions evaluate to an unknown value.
 final class SetupPyStaticEvaluator {
   private static final int MAX_STEPS = 300_000;
   private static final int MAX_NESTING_DEPTH = 150;
@@ -43,13 +44,15 @@ final class SetupPyStaticEvaluator {
       Collections.newSetFromMap(new IdentityHashMap<>());
   private SetupPyExpressionValue returnValue = SetupPyConstantValues.ABSENT;
 
-  /// Stands for the conditions under which the current statement runs.
+  /// A token that identifies the control flow branch being evaluated. Each conditional branch gets
+  /// a new token.
   Object currentBranch = SetupPyConstantValues.ABSENT;
 
   private int stepCount;
   private int depth;
 
-  /// How a statement ends.
+  /// The way in which a Python statement completes: normally, or with `continue`, `break` or
+  /// `return`.
   private enum StatementOutcome {
     NEXT,
     CONTINUE,
@@ -61,7 +64,8 @@ final class SetupPyStaticEvaluator {
     builtins = new SetupPyBuiltinEvaluator(projectFiles, this);
   }
 
-  /// The keyword arguments. If the script cannot be followed, every one is unknown.
+  /// Returns the keyword arguments that the script passes to `setup()`. All arguments are unknown
+  /// if no call is found or the script is too complex.
   static DictValue evaluateSetupArguments(
       PythonAstNode script, TrackingProjectFileReader projectFiles) {
     SetupPyStaticEvaluator evaluator = new SetupPyStaticEvaluator(projectFiles);
@@ -159,7 +163,8 @@ final class SetupPyStaticEvaluator {
     return StatementOutcome.NEXT;
   }
 
-  /// Follows each way from the same state, and joins what they assign.
+  /// Executes each branch from the same initial variables, then merges the values that the branches
+  /// assigned.
   private StatementOutcome executeAllBranches(List<Supplier<StatementOutcome>> branches) {
     Object outerBranch = currentBranch;
     Map<String, SetupPyExpressionValue> initialScope = new HashMap<>(scope);
@@ -178,7 +183,8 @@ final class SetupPyStaticEvaluator {
           (name, value) -> mergedScope.merge(name, value, SetupPyExpressionValue::either));
     }
     scope.putAll(mergedScope);
-    // After a jump that may happen, the rest may not.
+    // After a conditional `return`, `break` or `continue`, the following statements may not run, so
+    // treat them as a new branch.
     currentBranch = hasNoConditionalJump && outcomes.size() == 1 ? outerBranch : new Object();
     return outcomes.iterator().next();
   }
@@ -389,7 +395,8 @@ final class SetupPyStaticEvaluator {
                       when !activeFunctions.contains(definition) ->
                       callUserFunction(definition, arguments, keywordArguments);
                   case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
-                    // Another `setup` is a wrapper, which may pass on anything.
+                    // A `setup` function from outside setuptools or distutils is a wrapper that may
+                    // add arbitrary arguments.
                     if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
                       keywordArguments.unknownEntrySources().add(SetupPyConstantValues.UNKNOWN);
                     }

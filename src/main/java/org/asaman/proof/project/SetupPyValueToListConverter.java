@@ -14,11 +14,11 @@ import org.asaman.proof.project.SetupPyExpressionValue.ListValue;
 import org.asaman.proof.project.SetupPyExpressionValue.OneOf;
 import org.asaman.proof.project.SetupPyExpressionValue.UnknownValue;
 
-/// Turns what `setup()` gets into lists of what is certain and what is possible.
+/// Converts statically evaluated `setup()` arguments into [PartiallyKnownList] instances.
 record SetupPyValueToListConverter(TrackingProjectFileReader projectFiles) {
   private static final int MAX_NESTING_DEPTH = 20;
 
-  /// The values in nested lists.
+  /// Flattens nested Python lists into a single list of their elements.
   PartiallyKnownList<SetupPyExpressionValue> flatten(SetupPyExpressionValue value) {
     return flatten(value, 0);
   }
@@ -43,7 +43,8 @@ record SetupPyValueToListConverter(TrackingProjectFileReader projectFiles) {
     };
   }
 
-  /// One of several lists: only what all have is certain.
+  /// Merges lists of which any one may be the actual value. An item is certain only if every
+  /// alternative certainly contains the item.
   <T> PartiallyKnownList<T> mergeAlternatives(
       List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
     PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
@@ -69,7 +70,8 @@ record SetupPyValueToListConverter(TrackingProjectFileReader projectFiles) {
         : strings;
   }
 
-  /// Reads each entry of a dictionary. The key of what is not known is `*`.
+  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. Unknown
+  /// entries are passed with the key `*`.
   <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue value,
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
@@ -100,12 +102,12 @@ record SetupPyValueToListConverter(TrackingProjectFileReader projectFiles) {
         Object::equals);
   }
 
-  /// The strings that the unknown parts of a value were computed from.
+  /// Returns all strings and paths that the value contains or was computed from.
   List<String> collectReachableStrings(SetupPyExpressionValue value) {
     return collectReachableValues(value).stream().flatMap(part -> part.asText().stream()).toList();
   }
 
-  /// A value, and all that it holds or comes from.
+  /// Returns the value itself and, recursively, all values that it contains or was computed from.
   List<SetupPyExpressionValue> collectReachableValues(SetupPyExpressionValue value) {
     Set<SetupPyExpressionValue> visitedValues = Collections.newSetFromMap(new IdentityHashMap<>());
     List<SetupPyExpressionValue> reachableValues = new ArrayList<>(List.of(value));

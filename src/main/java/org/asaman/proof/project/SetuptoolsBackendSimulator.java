@@ -11,12 +11,13 @@ import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// setuptools reads `pyproject.toml`, `setup.cfg`, `setup.py` and `MANIFEST.in`. The plan is exact
-/// where the script only passes on literals.
+/// Predicts the wheel that setuptools builds from `pyproject.toml`, `setup.cfg`, `setup.py` and
+/// `MANIFEST.in`. The prediction is exact if `setup.py` passes only literal values to `setup()`.
 final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   static final String BACKEND_NAME = "setuptools";
 
-  /// Commands that have no part in building a wheel.
+  /// Matches the names of setuptools commands that do not run during a wheel build, such as `test`
+  /// or `upload`.
   private static final Pattern NON_BUILD_COMMAND_PATTERN =
       Pattern.compile(
           "(?i).*(test|upload|publish|release|clean|lint|doc|sphinx|develop|sdist|verify|coverage).*");
@@ -38,7 +39,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     if (hasCustomBuildCode) {
       context.predictedContents().markIncomplete();
     }
-    // versioneer's commands write the version file, and nothing else.
+    // The commands from `versioneer.get_cmdclass()` only write the version file, so they do not
+    // count as custom build commands.
     boolean usesVersioneer =
         converter.collectReachableValues(options.get("cmdclass")).stream()
             .anyMatch(new SetupPyExpressionValue.Symbol("versioneer.get_cmdclass")::isSameAs);
@@ -98,7 +100,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                 scmOptions.get(key).asText(), scmOptions.get(key + "_template").asText());
       }
     }
-    // The script may write the file itself, or have setuptools-scm write it.
+    // Treat each path-like string in `setup.py` that contains "version" as a version file, which
+    // the script or setuptools-scm may write.
     options.setupPyAst.stream()
         .flatMap(script -> script.walk().stream())
         .filter(node ->
@@ -107,7 +110,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .forEach(node -> versionFiles.add(ArchiveMemberPaths.normalize(node.text())));
   }
 
-  /// A command of the project's own may install a `.pth` file that it names, or spell one out.
+  /// Adds the `.pth` files that custom command classes in `setup.py` may install. A class can name
+  /// an existing file, or define one through `_pth_name` and `_pth_contents`.
   private static void addPthFiles(BuildSimulationContext context, PythonAstNode script) {
     for (PythonAstNode commandClass :
         script.walk().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
@@ -175,7 +179,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                                         EntryPoints.parseLeniently("[" + group + "]\n" + text))))
                 .toList(),
             String::equals);
-    // pbr reads a section of its own.
+    // pbr reads entry points from the `[entry_points]` section of `setup.cfg`.
     List<String> pbrEntryPoints =
         options.setupCfg.section("entry_points").entrySet().stream()
             .filter(_ -> options.mayHaveUnknownArguments())
@@ -208,7 +212,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         extraRequirements.mayHaveUnknownItems());
   }
 
-  /// Where code computes the list, the lines and files that it starts from are possible.
+  /// Parses a `setup()` argument such as `install_requires`. If code computes the list, the strings
+  /// and requirements files that the code uses are returned as possible requirements.
   private static PartiallyKnownList<DeclaredRequirement> readRequirements(
       TrackingProjectFileReader projectFiles, SetupPyExpressionValue value) {
     SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);

@@ -7,10 +7,12 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// What a project of setuptools declares to compile.
+/// Finds the extension modules and executables that a setuptools project compiles.
 record SetuptoolsExtensionModuleFinder(
     BuildSimulationContext context, MergedSetuptoolsOptions options) {
-  /// @param hasCustomBuildCommands whether the project has build commands of its own
+  /// Records the project's extension modules and executables in the predicted wheel contents.
+  ///
+  /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
   void recordCompileTargets(boolean hasCustomBuildCommands) {
     DeclaredCompileTargets compileTargets = context.predictedContents().compileTargets;
     SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());

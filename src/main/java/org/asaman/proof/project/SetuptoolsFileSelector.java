@@ -18,7 +18,7 @@ import org.asaman.proof.project.PredictedWheelContents.ExpectedPresence;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 
-/// The modules, data files and scripts that setuptools installs.
+/// Selects the modules, data files and scripts that setuptools would put into a wheel.
 final class SetuptoolsFileSelector {
   private final BuildSimulationContext context;
   private final TrackingProjectFileReader projectFiles;
@@ -28,7 +28,6 @@ final class SetuptoolsFileSelector {
   private final boolean hasCustomCommands;
   private final Map<String, String> packageDirs;
 
-  /// The name of the package in each source folder.
   private final Map<String, String> packageNameBySourceDir = new TreeMap<>();
 
   private final Set<String> optionalPackages = new HashSet<>();
@@ -104,7 +103,8 @@ final class SetuptoolsFileSelector {
         && presence != ExpectedPresence.ALWAYS) {
       optionalPackages.add(name);
     }
-    // setuptools leaves out the script only if it is run directly.
+    // `setup.py` is optional, because setuptools omits it from a package only when the script is
+    // run directly.
     projectFiles
         .globFiles(resolvePackageDirectory(name) + "/*.py", false)
         .forEach(path ->
@@ -139,14 +139,15 @@ final class SetuptoolsFileSelector {
     markIncompleteIfUncertain(converter.flattenToStrings(options.get("namespace_packages")))
         .possibleItems()
         .forEach(predictedContents.legacyNamespacePackages::add);
-    // The loader of a namespace takes the place of its `__init__.py`.
+    // setuptools replaces the `__init__.py` of a legacy namespace package with a `-nspkg.pth` file.
     predictedContents.removeIf((wheelPath, _) ->
         wheelPath.endsWith("/__init__.py")
             && predictedContents.legacyNamespacePackages.contains(
                 ArchiveMemberPaths.toModulePath(wheelPath).orElseThrow().replace('/', '.')));
   }
 
-  /// A module in a folder that is no package can only be installed as data.
+  /// Returns true if the module is below a directory that is not a package. setuptools can install
+  /// such a module only as a data file.
   private boolean isInNonPackageDirectory(String modulePath) {
     return ArchiveMemberPaths.ancestorDirectories(modulePath).stream()
         .takeWhile(
@@ -211,7 +212,8 @@ final class SetuptoolsFileSelector {
         optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
   }
 
-  /// The patterns of an option by package. The empty name stands for all.
+  /// Returns the globs of an option such as `package_data`, keyed by package name. The empty key
+  /// applies to all packages.
   private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
     Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
     forEachPossibleItem(
@@ -232,7 +234,7 @@ final class SetuptoolsFileSelector {
     Map<String, Map<String, ExpectedPresence>> excludePatterns =
         readPatternsByPackage("exclude_package_data");
     Set<String> addedFiles = new HashSet<>();
-    // A command may set the patterns again, as for each platform.
+    // A custom command may reassign `package_data`, for example to select files per platform.
     boolean mayOverridePackageData =
         hasCustomCommands
             && options.setupPyAst.stream()
@@ -241,7 +243,8 @@ final class SetuptoolsFileSelector {
                     node.kind() == PythonAstNode.Kind.ATTRIBUTE
                         && node.text().equals("package_data"));
     packageNameBySourceDir.forEach((sourceDirectory, packageName) -> {
-      // setuptools 69 began to add type information.
+      // setuptools includes `*.pyi` and `py.typed` automatically only since version 69, so these
+      // files are optional.
       Map<String, ExpectedPresence> packagePatterns =
           new HashMap<>(
               Map.of("*.pyi", ExpectedPresence.OPTIONAL, "py.typed", ExpectedPresence.OPTIONAL));
@@ -276,7 +279,8 @@ final class SetuptoolsFileSelector {
                     sourceDirectory + pattern.getKey(), path, projectFiles));
   }
 
-  /// With `include_package_data`, each file of the sdist's list goes to the nearest package.
+  /// Implements `include_package_data`: adds each file in the sdist manifest to its nearest
+  /// enclosing package.
   private void addManifestData(Set<String> defaultFiles) {
     Optional<Boolean> includePackageData = options.get("include_package_data").truthiness();
     if (!includePackageData.orElse(true)) {
@@ -291,12 +295,14 @@ final class SetuptoolsFileSelector {
                     options.get("exclude_package_data"),
                     (_, globs) -> converter.flattenToStrings(globs))
                 .isFullyKnown();
-    // setuptools compares paths as they are spelled, and its versions spell `./src` differently.
+    // setuptools compares paths as plain strings, and its versions differ in whether they keep the
+    // `./` in `./src`.
     boolean isRootPackageDirDot = ".".equals(packageDirs.get(""));
     boolean hasAmbiguousPaths =
         packageDirs.values().stream().anyMatch(path -> path.startsWith("./"))
             || new SetuptoolsManifestEvaluator(projectFiles).hasDotRelativePaths();
-    // Only `packages=[""]` spells the top folder as the list does.
+    // A package in the project root receives data files only with `packages=[""]`. With a
+    // `package_dir` entry, the root's spelling does not match the manifest paths.
     boolean rootPackageReceivesData =
         packageDirs.values().stream().map(ArchiveMemberPaths::normalize).noneMatch(String::isEmpty);
     ExpectedPresence presence =
@@ -339,7 +345,8 @@ final class SetuptoolsFileSelector {
     }
   }
 
-  /// A plug-in lists all files of a repository. In an sdist, setuptools reads its earlier list.
+  /// Returns the files that setuptools lists before applying `MANIFEST.in`. An sdist supplies the
+  /// list in `SOURCES.txt`. In a commit, a plugin such as setuptools-scm lists every file.
   private List<String> listInitialManifestFiles() {
     if (projectFiles.tree instanceof CommitFileTree) {
       boolean hasVcsPlugin =

@@ -6,9 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The commands of `MANIFEST.in`, which add files to setuptools' list or take them off.
+/// Applies the include and exclude commands of `MANIFEST.in` to a list of files, as setuptools
+/// does.
 record SetuptoolsManifestEvaluator(TrackingProjectFileReader projectFiles) {
-  /// Whether a command starts its paths with `./`.
+  /// Returns true if any path in `MANIFEST.in` is `.` or starts with `./`.
   boolean hasDotRelativePaths() {
     return Stream.of(projectFiles.readText("MANIFEST.in").replaceAll("#.*", "").split("\\s+"))
         .anyMatch(argument -> (argument + "/").startsWith("./"));

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// How setuptools finds packages that the settings do not list.
+/// Emulates setuptools' package discovery: `find_packages()` and the automatic detection of src and
+/// flat layouts.
 final class SetuptoolsPackageDiscovery {
   private static final List<String> FLAT_LAYOUT_EXCLUDED_PACKAGES =
       Stream.of(
@@ -26,11 +27,12 @@ final class SetuptoolsPackageDiscovery {
 
   private SetuptoolsPackageDiscovery() {}
 
-  /// Dotted names of packages and of single modules.
+  /// The dotted names of the discovered packages and single-file modules.
   record DiscoveryResult(List<String> packages, List<String> modules) {}
 
-  /// An sdist lacks the `__init__.py` of an excluded package, so the packages inside it are
-  /// doubtful.
+  /// Returns the package names that `find_packages()` would return. Subpackages of an excluded
+  /// package are marked as possibly absent, because an sdist lacks the excluded parent's
+  /// `__init__.py`.
   static List<SetupPyExpressionValue> evaluateFindPackages(
       TrackingProjectFileReader projectFiles,
       String root,
@@ -94,7 +96,8 @@ final class SetuptoolsPackageDiscovery {
     return packages;
   }
 
-  /// The automatic discovery. It adds `src` to the folders if that decides.
+  /// Emulates setuptools' automatic discovery of packages and modules. If a src layout is detected,
+  /// adds `src` to `packageDirs`.
   static DiscoveryResult discoverAutomatically(
       TrackingProjectFileReader projectFiles, Map<String, String> packageDirs) {
     List<String> explicitPackages =

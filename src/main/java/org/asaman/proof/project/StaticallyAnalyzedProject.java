@@ -15,11 +15,12 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 
-/// A project's build settings, read once and without running anything. Only these grant a file its
-/// place: nothing that an uploader generates does.
+/// A project's build settings and predicted wheel contents, determined without running any project
+/// code. Only these settings decide which files a wheel may contain, not metadata that the uploader
+/// generated.
 ///
-/// @param buildScripts the files that the build runs
-/// @param settingsPaths the files that the settings were read from, whether they exist or not
+/// @param buildScripts the project's scripts that a build runs
+/// @param settingsPaths the paths that the analysis tried to read, including missing files
 public record StaticallyAnalyzedProject(
     FileTree files,
     Release release,
@@ -30,20 +31,22 @@ public record StaticallyAnalyzedProject(
     ProjectBuildScripts buildScripts,
     Set<String> settingsPaths,
     GitAttributes gitAttributes) {
-  /// A folder with one of these is a project.
+  /// The file names that mark a directory as a Python project.
   public static final List<String> PROJECT_FILE_NAMES =
       List.of("pyproject.toml", "setup.py", "setup.cfg");
 
-  /// What reading a project usually needs, so that one request can fetch it.
+  /// The files that analyzing a project usually reads, listed so that they can be fetched in a
+  /// single request.
   public static final List<String> FILES_TO_PREFETCH =
       Stream.concat(
               PROJECT_FILE_NAMES.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
           .toList();
 
-  /// A backend, and the names by which a project asks for it.
+  /// A build backend that asaman can simulate.
   ///
-  /// @param name that of its distribution
-  /// @param modules the top modules by which `build-backend` names it
+  /// @param name the backend's package name, such as `flit-core`
+  /// @param modules the top-level modules that select this backend in `build-backend`, such as
+  ///   `flit_core`
   private record KnownBackend(String name, Set<String> modules, BuildBackendSimulator simulator) {}
 
   private static final List<KnownBackend> KNOWN_BACKENDS =
@@ -66,14 +69,15 @@ public record StaticallyAnalyzedProject(
               Set.of(SetuptoolsBackendSimulator.BACKEND_NAME),
               new SetuptoolsBackendSimulator()));
 
-  /// The keys under which tools name the file that they write the version to.
+  /// Matches the `pyproject.toml` keys that configure a generated version file, such as
+  /// `tool.setuptools_scm.write_to`.
   private static final Pattern VERSION_FILE_KEY_PATTERN =
       Pattern.compile(
           "(?s)tool\\..*\\.(write[-_]to|version[-_]?file\\w*|(hooks\\.version|version\\w*\\.\\w+|write)\\.(path|file)|persistent-substitution|source-file|build-file)");
 
-  /// Reads the settings of a source distribution or a commit.
+  /// Analyzes the build settings of an sdist or a commit.
   ///
-  /// @throws AsamanException if the settings are malformed or exceed a limit
+  /// @throws AsamanException if the settings are malformed, too large or too complex
   public static StaticallyAnalyzedProject analyze(FileTree files, Release release) {
     TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
     try {
@@ -134,7 +138,8 @@ public record StaticallyAnalyzedProject(
           .flatMap(path -> projectFiles.listFiles(path).stream())
           .forEach(context.buildScripts()::addEntryScript);
     }
-    // Another backend usually wraps the one that it requires.
+    // An unknown backend usually wraps a known backend, so look for a known backend in the build
+    // requirements.
     KnownBackend backend =
         declaredBackend
             .or(() ->
@@ -188,7 +193,8 @@ public record StaticallyAnalyzedProject(
     TomlTableReader toolTable = context.pyproject().tableAt("tool");
     TomlTableReader scmSettings =
         toolTable.tableAt(toolTable.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
-    // This path starts at the root of the repository.
+    // `write_to` is relative to the repository root. Strip one leading directory for each `..` in
+    // `root` to make the path relative to the project.
     int depthBelowRoot =
         scmSettings.isString("root")
             ? ArchiveMemberPaths.normalize(scmSettings.string("root")).split("\\.\\.", -1).length
@@ -209,7 +215,7 @@ public record StaticallyAnalyzedProject(
     }
   }
 
-  /// The same settings for other files.
+  /// Returns a copy that uses the given file tree, without analyzing the settings again.
   public StaticallyAnalyzedProject withFiles(FileTree newFiles) {
     return new StaticallyAnalyzedProject(
         newFiles,
@@ -223,7 +229,8 @@ public record StaticallyAnalyzedProject(
         gitAttributes);
   }
 
-  /// Whether the settings state the release's name. False if code computes it.
+  /// Returns true if the project name in the build settings matches the release. Returns false if
+  /// build code computes the name.
   public boolean declaresReleaseName() {
     return metadata.name().filter(release::hasName).isPresent();
   }
@@ -232,19 +239,20 @@ public record StaticallyAnalyzedProject(
     return List.of(backendNames).contains(backendName);
   }
 
-  /// Whether a build may write setuptools' files, such as egg-info.
+  /// Returns true if the backend is setuptools or unknown, so a build may generate files such as
+  /// `.egg-info`.
   public boolean mayUseSetuptools() {
     return usesAnyBackend(
         SetuptoolsBackendSimulator.BACKEND_NAME, FallbackBackendSimulator.BACKEND_NAME);
   }
 
-  /// The build requirements by name.
+  /// Returns the package names listed in `build-system.requires`.
   public Stream<String> buildRequirementNames() {
     return pyproject.tableAt("build-system").strings("requires").stream()
         .map(line -> DeclaredRequirement.parse(line).requiredPackage().name());
   }
 
-  /// Whether the settings name a file as a licence.
+  /// Returns true if the path matches a `license-files` pattern in `pyproject.toml`.
   public boolean isDeclaredLicenseFile(String path) {
     TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
     return Stream.of(pyproject.tableAt("project"), pyproject.tableAt("tool.setuptools"))

@@ -17,8 +17,8 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 
-/// A project's files, as a backend reads them. It notes which files were read, and limits the work
-/// that patterns can cause.
+/// Gives the build backend simulators access to a project's files. Records which files were read,
+/// and limits the work that untrusted glob patterns can cause.
 final class TrackingProjectFileReader {
   private static final long MAX_STEPS = 1_000_000_000;
 
@@ -53,7 +53,7 @@ final class TrackingProjectFileReader {
     return tree.hasDirectory(ArchiveMemberPaths.toDirectoryPath(path));
   }
 
-  /// Empty if the file is missing.
+  /// Returns the file's text, or an empty string if the file is missing.
   String readText(String path) {
     String normalizedPath = ArchiveMemberPaths.normalize(path);
     requestedPaths.add(normalizedPath);
@@ -70,7 +70,8 @@ final class TrackingProjectFileReader {
     return TomlTableReader.parse(path, readText(path));
   }
 
-  /// The file at a path, or all files below it.
+  /// Returns all files below a directory, recursively. If the path is a file, returns only that
+  /// file.
   List<String> listFiles(String path) {
     List<String> files =
         hasFile(path)
@@ -80,7 +81,7 @@ final class TrackingProjectFileReader {
     return files;
   }
 
-  /// The paths of the files and folders directly in a folder.
+  /// Returns the paths of the files and subdirectories directly inside a directory.
   List<String> listChildren(String path) {
     List<String> childPaths =
         directoryListingCache.computeIfAbsent(
@@ -111,9 +112,10 @@ final class TrackingProjectFileReader {
     return patterns.stream().anyMatch(pattern -> BoundedGlobMatcher.fnmatch(pattern, text, this));
   }
 
-  /// The files and folders that a pattern names.
+  /// Returns the files and directories that match a glob.
   ///
-  /// @param includeHidden whether a wildcard matches a leading dot: in `pathlib`, but not in `glob`
+  /// @param includeHidden true if wildcards match names with a leading dot, as in Python's
+  ///   `pathlib` but not in the `glob` module
   Set<String> glob(String pattern, boolean includeHidden) {
     Set<String> matches = new TreeSet<>(Set.of(""));
     for (String segment : ArchiveMemberPaths.normalize(pattern).split("/")) {
@@ -147,7 +149,8 @@ final class TrackingProjectFileReader {
     return glob(pattern, includeHidden).stream().filter(this::hasFile).toList();
   }
 
-  /// A path as seen from a folder that holds it.
+  /// Returns the path relative to the directory. A path outside the directory is returned
+  /// unchanged.
   static String relativize(String directory, String path) {
     String prefix = ArchiveMemberPaths.toDirectoryPath(directory);
     return path.startsWith(prefix) ? path.substring(prefix.length()) : path;

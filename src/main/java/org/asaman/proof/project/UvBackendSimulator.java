@@ -5,7 +5,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// uv's backend installs its modules whole, and folders of data.
+/// Predicts the wheel that `uv_build` builds: the configured modules and data directories, minus
+/// the excluded files.
 final class UvBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {

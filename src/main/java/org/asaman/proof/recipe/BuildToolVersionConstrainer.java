@@ -9,8 +9,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 
-/// The versions of build tools that a wheel or an earlier build names. They are constraints, so
-/// they override no requirement of the source.
+/// Applies the build tool versions recorded in a published wheel or an earlier build to a rebuild.
+/// The versions are passed as constraints, so they cannot override the source's build requirements.
 public final class BuildToolVersionConstrainer {
   private BuildToolVersionConstrainer() {}
 
@@ -26,8 +26,8 @@ public final class BuildToolVersionConstrainer {
         : source;
   }
 
-  /// What is installed beside the source's requirements: the user's tools, and those
-  /// `allowedToolNames`.
+  /// Returns the tools to install in addition to the source's build requirements: the user's extra
+  /// build requirements, and the selected tools named in `allowedToolNames`.
   static PublishedWheelRebuilder.ToolSelection selectAdditionalTools(
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection tools,

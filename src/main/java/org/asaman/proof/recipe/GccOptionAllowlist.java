@@ -2,8 +2,9 @@ package org.asaman.proof.recipe;
 
 import java.util.regex.Pattern;
 
-/// The options of GCC that asaman takes from a published file or a recipe. They choose how the
-/// source is translated. None names a file, a plug-in or a symbol, or gives a macro a text.
+/// The GCC options that asaman accepts from untrusted input, such as a published binary or a
+/// rebuild recipe. The options only tune code generation, and cannot inject code through a file,
+/// plugin, symbol or macro value.
 public final class GccOptionAllowlist {
   private static final Pattern ALLOWED_OPTION_PATTERN =
       Pattern.compile(

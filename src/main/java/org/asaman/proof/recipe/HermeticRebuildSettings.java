@@ -11,13 +11,14 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
-/// How `asaman build --release --hermetic` made a wheel. The values come from a published source or
-/// a recipe, so each is checked.
+/// The settings with which `asaman build --release --hermetic` built a wheel. The constructor
+/// validates the values, because they come from an untrusted sdist or rebuild recipe.
 ///
-/// @param toolchain its spec, with the Python
-/// @param packages of conda-forge, with their hashes
-/// @param platform the tag that the repair was asked for, or `auto`
-/// @param epoch SOURCE_DATE_EPOCH
+/// @param toolchain the toolchain specification, including the Python version
+/// @param packages the toolchain's conda-forge packages, with hashes
+/// @param switches the environment variables that are set to `1` for the build
+/// @param platform the platform tag requested for wheel repair, or `auto`
+/// @param epoch the value of `SOURCE_DATE_EPOCH`
 public record HermeticRebuildSettings(
     String toolchain,
     List<String> packages,
@@ -52,7 +53,8 @@ public record HermeticRebuildSettings(
             new WheelRepairSettings(Optional.of(platform), strip));
   }
 
-  /// The line of a report that shows what the source chose.
+  /// Returns a report line that lists the conda-forge packages and environment variables used for
+  /// the rebuild.
   public String describeToolchain() {
     return "was rebuilt with the packages of conda-forge that its source pins: "
         + parseToolchain().packages().stream()

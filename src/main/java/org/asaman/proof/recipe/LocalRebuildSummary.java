@@ -3,11 +3,12 @@ package org.asaman.proof.recipe;
 import java.time.Duration;
 import java.util.Optional;
 
-/// How a wheel was rebuilt on this machine.
+/// Describes the attempts to rebuild a wheel on this machine.
 ///
-/// @param wheelGenerator what the published wheel says it was written by
-/// @param recipe the one that came nearest
-/// @param manylinuxImage the family of manylinux images whose compiler an unproven wheel names
+/// @param wheelGenerator the tool that built the published wheel, according to the wheel's metadata
+/// @param recipe the build settings that gave the closest match
+/// @param manylinuxImage the manylinux image family whose compiler built the published wheel; set
+///   if the machine code was not proven equivalent
 public record LocalRebuildSummary(
     String wheelGenerator,
     Optional<RebuildRecipe> recipe,

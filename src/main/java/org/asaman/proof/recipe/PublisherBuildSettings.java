@@ -19,17 +19,17 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.conda.PackagePins;
 
-/// How somebody else's build went about its work, as far as it shows in the wheel.
+/// The settings of the publisher's build, as inferred from the published wheel.
 ///
-/// @param sourceDateEpoch SOURCE_DATE_EPOCH; without one the variable is not set
-/// @param sourceFiles which modes and times the source's files have
-/// @param zipSystem the system that zip entries name: 3 is Unix, 0 FAT
-/// @param extensions whether extension modules are built, where the package has some
-/// @param switches variables that are 1, by which a build script is asked for extension modules
-/// @param mypyc the modules that mypyc compiles, where the source has no switch for that
-/// @param platform the tag that the root's auditwheel repairs the wheel to, as cibuildwheel has it
-/// @param canonicalTime the time of all files, if asaman wrote the wheel in its canonical form
-/// @param folder where the publisher had the source in its image, if not in `/project`
+/// @param sourceDateEpoch the value of `SOURCE_DATE_EPOCH`; empty to leave the variable unset
+/// @param sourceFiles the permissions and timestamps of the source files
+/// @param zipSystem the host system recorded in zip entries: 3 for Unix, 0 for FAT (Windows)
+/// @param extensions true to build the package's extension modules
+/// @param switches the environment variables to set to `1` to enable extension modules
+/// @param mypyc the modules to compile with mypyc, if no environment variable enables mypyc
+/// @param platform the platform tag for `auditwheel repair` in the build image, as in cibuildwheel
+/// @param canonicalTime the timestamp of all files, if asaman normalized the published wheel
+/// @param folder the source directory in the publisher's container, if not `/project`
 public record PublisherBuildSettings(
     FrontEnd frontEnd,
     List<String> options,
@@ -44,16 +44,18 @@ public record PublisherBuildSettings(
     Optional<String> platform,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> folder) {
-  /// Where publishers have the source in an image: cibuildwheel, and scripts for manylinux.
+  /// The usual source directories in publishers' build containers: `/project` for cibuildwheel and
+  /// `/io` for manylinux scripts.
   public static final List<String> COMMON_SOURCE_DIRECTORIES = List.of("/project", "/io");
 
   public static final String STABLE_ABI_OPTION = "--py-limited-api";
 
-  /// What Python says of most files on Windows. No wheel may choose to lose an executable bit that
-  /// way.
+  /// The permission bits that Python reports for most files on Windows. Executable bits from the
+  /// sdist are added to this mode, so that a wheel cannot drop them by claiming a Windows build.
   private static final int WINDOWS_FILE_MODE = 0666;
 
-  /// What a search may have found out: no other option of `bdist_wheel` is handed on.
+  /// Matches a Python tag such as `py3` or `cp38`, the only kind of option value that may be passed
+  /// to `bdist_wheel`.
   public static final String PYTHON_TAG_REGEX = "(py|cp|pp)[0-9]{1,3}";
 
   private static final String BDIST_WHEEL_OPTION_REGEX =
@@ -62,7 +64,7 @@ public record PublisherBuildSettings(
   public static final String PLATFORM_TAG_REGEX =
       "(manylinux(1|2010|2014|_\\d+_\\d+)|musllinux_\\d+_\\d+)_[a-z0-9_]+";
 
-  /// The path of a module in a wheel.
+  /// Matches the path of a Python module in a wheel, such as `pkg/util.py`.
   public static final String MODULE_PATH_REGEX = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
 
   public PublisherBuildSettings {
@@ -81,12 +83,14 @@ public record PublisherBuildSettings(
     platform.ifPresent(tag -> RebuildRecipe.requireMatch(tag, PLATFORM_TAG_REGEX));
   }
 
-  /// The build that asaman makes by itself.
+  /// Returns the settings of asaman's own reproducible builds, in which every file gets the
+  /// timestamp `epoch`.
   public static PublisherBuildSettings ofCanonicalBuild(long epoch) {
     return createDefault(epoch, SourceFileAttributes.PLAIN, Optional.of(epoch));
   }
 
-  /// The build that pip makes: the files keep the modes and times of the sdist.
+  /// Returns the settings of a pip build, in which the source files keep the permissions and
+  /// timestamps from the sdist.
   public static PublisherBuildSettings ofPipBuild() {
     return createDefault(
         BuildSettings.DEFAULT_EPOCH, SourceFileAttributes.FILTERED, Optional.empty());
@@ -109,41 +113,41 @@ public record PublisherBuildSettings(
         Optional.empty());
   }
 
-  /// What is called to build a wheel.
+  /// The way in which a wheel build is invoked.
   public enum FrontEnd {
-    /// The backend's hooks (PEP 517), as pip and build do.
+    /// Calls the backend's PEP 517 hooks, as pip and `python -m build` do.
     PEP517,
-    /// `setup.py bdist_wheel`.
+    /// Runs `setup.py bdist_wheel`.
     BDIST_WHEEL;
 
-    /// As recipes spell it.
+    /// Returns the name used in rebuild recipe files, such as `bdist_wheel`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /// Which permission bits and times the source's files have when a wheel is built of them.
+  /// Selects the permissions and timestamps that the source files have during a build.
   public enum SourceFileAttributes {
-    /// Those that the sdist states, without the right to write for others than the owner: so Python
-    /// unpacks by its "data" filter.
+    /// Uses the permissions and timestamps from the sdist, without write permission for group and
+    /// others. This matches the `data` filter of Python's `tarfile`.
     FILTERED,
-    /// Those that the sdist states.
+    /// Uses the permissions and timestamps from the sdist unchanged.
     AS_PACKED,
-    /// 0644 or 0755, and one time for all.
+    /// Uses mode 0644 or 0755, and the same timestamp for all files.
     PLAIN;
 
-    /// As recipes spell it.
+    /// Returns the name used in rebuild recipe files, such as `as-packed`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /// Builds in this way.
+  /// Builds a wheel from the source with these settings.
   ///
-  /// @param sdistListing gives the source's files their modes and times
-  /// @param publisherBuildTime the moment of the publisher's build
+  /// @param sdistListing supplies the permissions and timestamps of the source files
+  /// @param publisherBuildTime the time at which the published wheel was built
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -170,7 +174,8 @@ public record PublisherBuildSettings(
         .orElse(rebuiltWheel);
   }
 
-  /// Refuses tools that neither the source nor this way of building needs.
+  /// Rejects the tool selection if it contains a build tool that neither the source nor these
+  /// settings require.
   public void validateBuildTools(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -181,7 +186,8 @@ public record PublisherBuildSettings(
         source, tools, impliedBuildTools(source), createBuildVariant(source, sdistListing));
   }
 
-  /// The tools that this way of building needs, even if the source does not name them.
+  /// Returns the build tools that these settings need even if the source does not declare them,
+  /// such as `mypy` for mypyc.
   private Set<String> impliedBuildTools(SourcePackage source) {
     Set<String> tools = new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
     if (!mypyc.isEmpty()) {
@@ -214,7 +220,7 @@ public record PublisherBuildSettings(
       variant = variant.withVariable("SOURCE_DATE_EPOCH", sourceDateEpoch.get().toString());
     }
     if (!extensions) {
-      // What build scripts commonly understand as the wish for no extension modules.
+      // Many build scripts skip their extension modules if `PURE` or `<NAME>_NO_EXTENSIONS` is set.
       String variablePrefix = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
       variant =
           variant.withVariable("PURE", "1").withVariable(variablePrefix + "_NO_EXTENSIONS", "1");
@@ -239,7 +245,8 @@ public record PublisherBuildSettings(
     return variant;
   }
 
-  /// Permission bits and time of the source's files by path, where they are not the plain ones.
+  /// Maps each source path to the permission bits and timestamp that the file gets during the
+  /// build. The map is empty for [SourceFileAttributes#PLAIN].
   private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
     SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
     if (sourceFiles != SourceFileAttributes.PLAIN) {
@@ -261,7 +268,7 @@ public record PublisherBuildSettings(
         : sourceFiles == SourceFileAttributes.FILTERED ? sdistMode & ~022 : sdistMode;
   }
 
-  /// As if `setup.py bdist_wheel` had been called.
+  /// Returns a copy that builds with `setup.py bdist_wheel` and the given arguments.
   public PublisherBuildSettings withBdistWheel(List<String> arguments) {
     return copyWith(copy -> {
       copy.frontEnd = FrontEnd.BDIST_WHEEL;
@@ -269,7 +276,7 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// As if mypyc had compiled these modules of the wheel.
+  /// Returns a copy that compiles the given modules with mypyc.
   public PublisherBuildSettings withMypyc(List<String> modules) {
     return copyWith(copy -> {
       copy.extensions = true;
@@ -285,12 +292,13 @@ public record PublisherBuildSettings(
     return copyWith(copy -> copy.epoch = Optional.empty());
   }
 
-  /// Zip archives have even seconds alone.
+  /// Returns a copy with `SOURCE_DATE_EPOCH` increased by one. Zip timestamps are rounded down to
+  /// even seconds, so the publisher's value may have been one second later.
   public PublisherBuildSettings withEpochOneSecondLater() {
     return copyWith(copy -> copy.epoch = sourceDateEpoch.map(time -> time + 1));
   }
 
-  /// As if the wheel had been left as it was built.
+  /// Returns a copy that skips `auditwheel repair`.
   public PublisherBuildSettings withoutRepair() {
     return copyWith(copy -> copy.platform = Optional.empty());
   }
@@ -303,8 +311,9 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// As if the package had no extension modules, or as if they had been asked for by these
-  /// variables.
+  /// Returns a copy that builds or skips the extension modules.
+  ///
+  /// @param enablingVariables the environment variables to set to `1` to enable extension modules
   public PublisherBuildSettings withExtensions(
       boolean buildExtensions, List<String> enablingVariables) {
     return copyWith(copy -> {
@@ -313,8 +322,8 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// The same build as pip or uv would start it. The time stays, as honest builds write it into
-  /// files, and so do the steps after the build.
+  /// Returns a copy that invokes the build as pip or uv would. Keeps post-build steps such as wheel
+  /// repair, and keeps `SOURCE_DATE_EPOCH` because legitimate builds embed that time in files.
   public PublisherBuildSettings withInstallerDefaults() {
     return copyWith(copy -> {
       copy.frontEnd = FrontEnd.PEP517;
@@ -328,7 +337,8 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// Whether it asks for other extension modules than an installer gets.
+  /// Returns true if these settings request different extension modules than a default pip or uv
+  /// build.
   public boolean customizesExtensionModules() {
     return !extensions
         || !switches.isEmpty()

@@ -19,18 +19,19 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
-/// How a rebuild imitates the publisher's compiler. The values come from a published file or a
-/// recipe, so each is checked.
+/// The settings with which a rebuild emulates the publisher's compiler. The constructor validates
+/// the values, because they come from an untrusted binary or rebuild recipe.
 ///
-/// @param toolchain as `--toolchain` takes it, or [#IMAGE_TOOLCHAIN]
-/// @param packages of the toolchain, with their hashes
-/// @param source the folder that the code names for its source
-/// @param headers the same for Python's headers
-/// @param crates the same for Rust's crates
-/// @param checkouts the same for each repository with crates
-/// @param crateVersions what Cargo chose for a source without `Cargo.lock`, as `NAME-VERSION`
-/// @param python the version of Python's headers
-/// @param linked for each module of several files, their names in the linker's order
+/// @param toolchain a `--toolchain` value, or [#IMAGE_TOOLCHAIN]
+/// @param packages the toolchain's packages, with hashes
+/// @param source the source directory embedded in the published binary
+/// @param headers the embedded directory of the Python headers
+/// @param crates the embedded directory of the Rust crates
+/// @param checkouts the embedded directories of Cargo's Git checkouts
+/// @param crateVersions the crates that Cargo resolved for a source without `Cargo.lock`, as
+///   `NAME-VERSION`
+/// @param python the version of the Python headers
+/// @param linked the file names in link order, for each module built from several files
 public record RebuildCompilerSettings(
     String toolchain,
     List<String> packages,
@@ -46,20 +47,23 @@ public record RebuildCompilerSettings(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<List<String>> linked,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<CompilerAdjustment> adjustments) {
-  /// What only some rebuilds need.
+  /// An optional compiler or linker tweak that some rebuilds need in order to match the published
+  /// binary.
   public enum CompilerAdjustment {
-    /// Cargo gets an explicit target, which changes the order of functions.
+    /// Sets `CARGO_BUILD_TARGET` explicitly, which changes the order of functions in the binary.
     CARGO_TARGET,
-    /// The start-up code keeps its data where Red Hat's GCC does.
+    /// Places the data of the C runtime startup code where Red Hat's GCC places it.
     RED_HAT_START_UP,
-    /// The compiler also finds the headers and libraries of this machine.
+    /// Lets the compiler also use the headers and libraries installed on this machine.
     SYSTEM_LIBRARIES,
 
-    /// GCC's helper that counts bits has the form that distributions give it.
+    /// Uses GCC's bit-counting (popcount) helper function in the form that Linux distributions
+    /// ship.
     PLAIN_HELPERS,
-    /// Padding makes the start-up code end where that of a distribution's GCC does.
+    /// Pads the C runtime startup code to the length that a Linux distribution's GCC produces.
     PADDED_START_UP,
-    /// The same for a GCC that protects the control flow, whose start-up code is longer.
+    /// Pads the C runtime startup code to the greater length that GCC produces with control-flow
+    /// protection.
     LONG_START_UP;
 
     @Override
@@ -68,10 +72,12 @@ public record RebuildCompilerSettings(
     }
   }
 
-  /// A folder only becomes text, in `__FILE__` and debug information. asaman does not open it.
+  /// Matches an absolute directory path from the publisher's build. The path is only embedded in
+  /// `__FILE__` and debug information; asaman never opens the directory.
   public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
 
-  /// Stands for the compilers of `--root`, with the options of its Python.
+  /// The `toolchain` value that selects the compilers in the `--root` image, with the compiler
+  /// flags of that image's Python.
   public static final String IMAGE_TOOLCHAIN = "image";
 
   public RebuildCompilerSettings {
@@ -112,7 +118,8 @@ public record RebuildCompilerSettings(
     return copyWith(crateVersions, linkOrder, adjustments);
   }
 
-  /// Lists the crates that a build has chosen, so that the next one takes the same.
+  /// Returns a copy that locks the crate versions used for the given wheel, so that later builds
+  /// use the same versions. Has no effect if the source has a `Cargo.lock`.
   public RebuildCompilerSettings withCrateVersionsOf(
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, CargoFilePaths cargoFiles) {
     return cargoFiles.lacksLock()
@@ -145,9 +152,10 @@ public record RebuildCompilerSettings(
         newAdjustments);
   }
 
-  /// Adds the compiler's settings to a build.
+  /// Returns the build variant with these compiler settings added.
   ///
-  /// @param publisherBuildTime the moment of the publisher's build
+  /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
+  ///   crates without a `Cargo.lock`
   public BuildVariant applyTo(
       BuildVariant baseVariant, CargoFilePaths cargoFiles, Optional<Instant> publisherBuildTime) {
     BuildVariant variant =

@@ -33,13 +33,15 @@ import tools.jackson.databind.node.ObjectNode;
 /// Everything that another machine needs to rebuild a published wheel. The file format is
 /// `asaman/recipe/1`.
 ///
-/// @param python the version of the interpreter, such as `3.11.7`
-/// @param asOf the moment as of which the tools were resolved, for people: the tools are named
-/// @param tools the build requirements, each as the one file that was installed
-/// @param root the digest of the root file system that it is built in, if it is not the machine's
-/// @param imitation how the build went about it
-/// @param compilation the publisher's compiler, if `--machine-code` used it
-/// @param hermetic the pins of the source, if it has some; they replace the imitation
+/// @param python the interpreter version, such as `3.11.7`
+/// @param asOf the upload cutoff that was used to resolve the build requirements, like uv's
+///   `--exclude-newer`
+/// @param tools the exact wheels that were installed as build requirements
+/// @param root the digest of the build's root file system, or empty if the build used the host's
+/// @param imitation the settings that emulate the publisher's build environment
+/// @param compilation the publisher's compiler settings, if the rebuild ran with `--machine-code`
+/// @param hermetic the toolchain settings that the source pins, if any. These settings override
+///   `imitation`
 public record RebuildRecipe(
     String name,
     String version,
@@ -68,7 +70,8 @@ public record RebuildRecipe(
     tools = List.copyOf(tools);
   }
 
-  /// A file of the index; its SHA-256 decides, its address is where it was.
+  /// A wheel or sdist on a package index. The SHA-256 identifies the file; the URL is only the last
+  /// known location.
   public record PublishedFile(String filename, String sha256, Optional<URI> url) {
     public PublishedFile {
       if (!DistributionFile.isValidFileName(filename)) {
@@ -78,7 +81,7 @@ public record RebuildRecipe(
     }
   }
 
-  /// An installed build requirement.
+  /// A wheel that was installed as a build requirement, such as setuptools.
   public record BuildTool(String name, String version, String filename, String sha256) {
     public BuildTool {
       ProjectName _ = ProjectName.of(name);
@@ -110,12 +113,13 @@ public record RebuildRecipe(
     }
   }
 
-  /// The language's version, such as `3.11`.
+  /// Returns the Python version without the patch number, such as `3.11`.
   public String pythonMinorVersion() {
     return python.replaceFirst("^(\\d+\\.\\d+).*", "$1");
   }
 
-  /// The packages of conda-forge that it builds with.
+  /// Returns the pinned conda-forge packages, such as compilers, that this recipe builds with, if
+  /// any.
   public Optional<PinnedToolchain> toolchain() {
     return hermetic
         .map(HermeticRebuildSettings::parseToolchain)
@@ -126,14 +130,14 @@ public record RebuildRecipe(
     return JSON_MAPPER.valueToTree(this);
   }
 
-  /// What a recipe's file holds.
+  /// Serializes this recipe as the content of a `.recipe.json` file, including the `schema` field.
   public String toFileContent() {
     ObjectNode document = JSON_MAPPER.createObjectNode().put("schema", SCHEMA);
     document.setAll((ObjectNode) toJson());
     return JSON_MAPPER.writeValueAsString(document) + "\n";
   }
 
-  /// Reads what [#toJson] gives.
+  /// Deserializes a recipe from the output of [#toJson].
   public static RebuildRecipe fromJson(JsonNode json) {
     return JSON_MAPPER.treeToValue(json, RebuildRecipe.class);
   }
@@ -148,7 +152,7 @@ public record RebuildRecipe(
         return fromJson(json);
       }
     } catch (JacksonException _) {
-      // It is no recipe either.
+      // Invalid JSON gets the same error as a wrong schema, which is thrown below.
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
@@ -156,7 +160,7 @@ public record RebuildRecipe(
         file, "is no recipe", Hint.of("write it again with asaman verify --recipes"));
   }
 
-  /// The same build, for another wheel of the release.
+  /// Returns a copy of this recipe that targets another wheel of the same release.
   public RebuildRecipe withWheel(PublishedFile newWheel) {
     return new RebuildRecipe(
         name,
@@ -172,7 +176,8 @@ public record RebuildRecipe(
         hermetic);
   }
 
-  /// The same build with another compiler. auditwheel must not rewrite what the proof reads.
+  /// Returns a copy of this recipe with the given compiler settings. The copy skips `auditwheel
+  /// repair`, which would rewrite the binaries before they are compared.
   public RebuildRecipe withCompilerSettings(RebuildCompilerSettings compilerSettings) {
     return new RebuildRecipe(
         name,
@@ -188,7 +193,8 @@ public record RebuildRecipe(
         hermetic);
   }
 
-  /// Builds a source in this way, with these tools.
+  /// Builds a wheel from `source` with this recipe's settings and the build requirements in
+  /// `toolSelection`.
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -205,13 +211,18 @@ public record RebuildRecipe(
         : imitation.build(rebuilder, source, listing, toolSelection, asOf, compilation);
   }
 
-  /// Its own tools; `recipeFile` names the recipe in messages.
+  /// Returns this recipe's build requirements, each pinned by version and hash.
+  ///
+  /// @param recipeFile the path to show in error messages
   public PublishedWheelRebuilder.ToolSelection.Exact toExactToolSelection(Path recipeFile) {
     return new PublishedWheelRebuilder.ToolSelection.Exact(
         tools.stream().map(BuildTool::toPinnedRequirement).toList(), recipeFile);
   }
 
-  /// The versions of its tools, for a build that may need others too.
+  /// Returns this recipe's build requirements as `name==version` pins, for a build that may need to
+  /// resolve additional packages.
+  ///
+  /// @param defaultCutoff the latest upload time to consider, if the recipe records none
   public PublishedWheelRebuilder.ToolSelection.Resolved toVersionPinnedToolSelection(
       Instant defaultCutoff) {
     return new PublishedWheelRebuilder.ToolSelection.Resolved(

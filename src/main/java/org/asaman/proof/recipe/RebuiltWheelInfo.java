@@ -7,11 +7,11 @@ import java.util.List;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// The wheel that was built to compare a published one with.
+/// Describes a wheel that was rebuilt for comparison with a published wheel.
 ///
-/// @param action the SHA-256 of the action that gave it, which names all of its inputs
-/// @param crates of Rust, as `NAME VERSION sha256:HASH`
-/// @param libraries what a hermetic build bundled
+/// @param action the SHA-256 of the build step's definition, which covers all build inputs
+/// @param crates the Rust crates that the build used, each as `NAME VERSION sha256:HASH`
+/// @param libraries the shared libraries that a hermetic build bundled into the wheel
 public record RebuiltWheelInfo(
     String filename,
     String sha256,

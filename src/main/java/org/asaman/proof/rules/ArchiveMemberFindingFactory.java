@@ -13,12 +13,14 @@ import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Differences that are in an archive's entries, and in no file's content. Honest tools cause most
-/// of them, so they are notes.
+/// Creates findings about an archive's structure rather than file content: executable bits, empty
+/// directories and colliding paths. Most are informational, because ordinary build tools cause such
+/// differences.
 public final class ArchiveMemberFindingFactory {
   private ArchiveMemberFindingFactory() {}
 
-  /// `isPublishedExecutable` says whether the published file is.
+  /// Creates an informational finding for a file whose executable bit differs from the expected
+  /// one.
   public static VerificationFinding createExecutableBitFinding(
       String path, boolean isPublishedExecutable) {
     List<String> diffLines =
@@ -36,10 +38,10 @@ public final class ArchiveMemberFindingFactory {
         .asNote();
   }
 
-  /// A folder that adds a top-level package is no note, at whatever depth it is empty: Python
-  /// imports that package.
+  /// Creates a finding for an added or missing empty directory. The finding is informational unless
+  /// the directory introduces a new top-level package, which Python could import.
   ///
-  /// @param isExpectedDirectory whether the source gives a top-level folder too
+  /// @param isExpectedDirectory tests whether the source also produces a given top-level directory
   public static VerificationFinding createEmptyDirectoryFinding(
       String directory, boolean isAdded, Predicate<String> isExpectedDirectory) {
     VerificationFinding finding =
@@ -56,8 +58,11 @@ public final class ArchiveMemberFindingFactory {
         : finding.asNote();
   }
 
-  /// A finding for each [WheelInstallPathCollision], the worst first. With equal bytes it is a
-  /// note. It names the later member, so a decision holds for one order.
+  /// Returns a finding for each pair of wheel members that install to the same path, most severe
+  /// first. A pair with identical content is only informational.
+  ///
+  /// Each finding names the later member in the archive, so a user who accepts the finding does not
+  /// also accept the reverse order.
   public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
     return WheelInstallPathCollision.findAll(wheel).stream()
         .map(collision -> createCollisionFinding(wheel, collision))
@@ -81,7 +86,8 @@ public final class ArchiveMemberFindingFactory {
         Optional.of(earlierFingerprint));
   }
 
-  /// Whether a script or program can be started, and its source cannot.
+  /// Returns true if an installed script or binary is executable in the published archive but is
+  /// not expected to be. Files in `.data/scripts/` are exempt.
   public static boolean becameExecutable(PublishedAndExpectedFileTrees trees, String path) {
     return trees.published.hasFile(path)
         && trees.expected.hasFile(path)

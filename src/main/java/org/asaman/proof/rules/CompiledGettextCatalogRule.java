@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a compiled gettext catalog (`.mo`) with its source (`.po`).
+/// Accepts a compiled gettext catalog (`.mo`) that contains only the translations in its source
+/// file (`.po`).
 final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
   private static final int MO_MAGIC_NUMBER = 0x950412de;
   private static final int MO_HEADER_BYTES = 28;
@@ -26,12 +27,14 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
       Pattern.compile("(?s)(msgctxt|msgid|msgid_plural|msgstr(?:\\[\\d+])?)?\\s*\"(.*)\"");
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\\\\(.)");
 
-  /// Compilers add or rewrite these header fields. A plural rule may hold only arithmetic.
+  /// Matches the catalog header fields that gettext compilers add or rewrite. The `Plural-Forms`
+  /// expression may contain only arithmetic.
   private static final Pattern GENERATED_HEADER_FIELD_PATTERN =
       Pattern.compile(
           "(?di)(Project-Id-Version|Report-Msgid-Bugs-To|POT-Creation-Date|PO-Revision-Date|Last-Translator|Language|Language-Team|MIME-Version|Content-Transfer-Encoding|Generated-By):.{0,200}|Content-Type: text/plain; charset=utf-8|Plural-Forms: nplurals=\\d; plural=[n\\d ()<>=!&|?:%]+;?");
 
-  /// A wheel that has the compiled catalog may leave out its source.
+  /// Returns true for a `.mo` file that matches its `.po` source, or for a missing `.po` file whose
+  /// matching `.mo` file was published.
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     String moPath = trees.isMissing(path) ? path.replaceFirst("\\.po$", ".mo") : path;
@@ -50,8 +53,8 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
     return trees.findSourcePath(path.replaceFirst("\\.mo$", ".po"));
   }
 
-  /// Whether the catalog has the source's translations and no other content. Fuzzy and untranslated
-  /// messages may be left out.
+  /// Returns true if the `.mo` file contains the translations in the `.po` file and nothing else.
+  /// Fuzzy and untranslated messages may be omitted.
   private static boolean isCompiledFrom(byte[] moContent, byte[] poContent) {
     Map<String, String> compiledMessages;
     try {
@@ -96,7 +99,7 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
     for (int slot = 0; slot < hashTableSize; slot++, offset += 4) {
       requireWellFormed(Integer.compareUnsigned(buffer.getInt(offset), messageCount) <= 0);
     }
-    // The strings follow without gaps, so no byte is left over.
+    // Require the strings to be contiguous, so that the file cannot hide extra bytes between them.
     List<String> strings = new ArrayList<>();
     for (int i = 0; i < 2 * messageCount; i++) {
       int length = buffer.getInt(MO_HEADER_BYTES + 8 * i);
@@ -176,7 +179,7 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
       if (compiledTranslation == null) {
         return isFuzzy || translatedForms.stream().anyMatch(StringBuilder::isEmpty);
       }
-      // Babel fills an empty form with the original text.
+      // When a translation is empty, Babel's compiler substitutes the untranslated text.
       List<String> untranslatedForms =
           List.of(key.substring(key.indexOf("\4") + 1).split("\0", -1));
       String[] compiledForms = compiledTranslation.split("\0", -1);

@@ -12,8 +12,9 @@ import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A copy of another file of the source, where build code chooses the files. It goes into the
-/// project's own folders, and takes the place of nothing.
+/// Accepts an extra file in a wheel that is a copy of a source file, if a build script such as
+/// `setup.py` chooses which files to install. The copy must be in one of the project's own
+/// directories, and must not replace or shadow another file.
 final class CopiedSourceFileRule implements HarmlessDifferenceRule {
   private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
@@ -52,7 +53,8 @@ final class CopiedSourceFileRule implements HarmlessDifferenceRule {
         .findFirst();
   }
 
-  /// A new name must not turn a text into code.
+  /// Returns true if copying `sourcePath` to `path` cannot turn a text file into code. A script
+  /// must keep its base name, and any other file must keep its extension.
   private static boolean isSafeRename(String sourcePath, String path) {
     return path.startsWith(".data/scripts/")
         ? ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(sourcePath))
@@ -61,13 +63,15 @@ final class CopiedSourceFileRule implements HarmlessDifferenceRule {
             && FilenameUtils.getExtension(sourcePath).equals(FilenameUtils.getExtension(path));
   }
 
-  /// Whether a file is outside tests, samples and what the uploader generates.
+  /// Returns true unless the file is a test, a sample, or a packaging file that the publisher may
+  /// have generated, such as `PKG-INFO`.
   static boolean isEligibleSourceFile(String sourcePath) {
     return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
-  /// What is in a package and not in the plan is left out on purpose.
+  /// Returns true if a build script could plausibly install the source file. A file inside a
+  /// package that the build settings do not select counts as deliberately excluded.
   private static boolean isInstallableSourceFile(
       PublishedAndExpectedFileTrees trees, String sourcePath) {
     return isEligibleSourceFile(sourcePath)
@@ -82,8 +86,8 @@ final class CopiedSourceFileRule implements HarmlessDifferenceRule {
       return sourcePath.matches("(bin|scripts)/[^/]+")
           || buildScripts.referencesPathSegment(ArchiveMemberPaths.fileName(sourcePath));
     }
-    // A further package at the top keeps its name, and the build code must know it. setuptools
-    // lists its packages, and `setup.py` may name one only to exclude it.
+    // An extra top-level package must keep its source name and be named in a build script. This
+    // does not apply to setuptools, where `setup.py` may name a package only to exclude it.
     return trees.isInProjectPackage(path)
         || ALLOWED_DATA_PATH_PATTERN.matcher(path).matches()
         || (sourcePath.replaceFirst("^(src|lib|python)/", "").equals(path)
@@ -91,8 +95,8 @@ final class CopiedSourceFileRule implements HarmlessDifferenceRule {
             && buildScripts.referencesPathSegment(path.split("/", 2)[0]));
   }
 
-  /// The copy of a package has all of its modules. Without one, an import may fall back to weaker
-  /// code.
+  /// Returns false if `path` belongs to a copied package in which a module is missing or changed. A
+  /// missing module could make an import fall back to less secure code.
   private static boolean isCompletePackageCopy(
       PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
     String sourceDirectory = ArchiveMemberPaths.parentDirectory(sourcePath);

@@ -16,7 +16,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 
-/// Machine code where the project declares something to compile. Its content is not checked.
+/// Accepts a native binary in a wheel if the project's build configuration declares a matching
+/// compile target. The machine code itself is not checked.
 public final class DeclaredMachineCodeRule implements HarmlessDifferenceRule {
   private static final Pattern BINARY_PATH_PATTERN =
       Pattern.compile(
@@ -94,7 +95,8 @@ public final class DeclaredMachineCodeRule implements HarmlessDifferenceRule {
     return Optional.empty();
   }
 
-  /// Whether a file is in the folder that auditwheel, delocate or delvewheel adds.
+  /// Returns true if the file is in `<project>.libs/` or `<project>.dylibs/`, where auditwheel,
+  /// delocate and delvewheel bundle shared libraries.
   public static boolean isInBundledLibraryDirectory(Release release, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);
     return directory.matches("[^/]+\\.(dy)?libs/")
@@ -102,8 +104,9 @@ public final class DeclaredMachineCodeRule implements HarmlessDifferenceRule {
             .equals(release.name().value());
   }
 
-  /// For Linux, macOS, Windows or WebAssembly. Both name and header must fit: a Python module can
-  /// start with `MZ` too.
+  /// Returns true if the file is a Linux, macOS, Windows or WebAssembly binary. Checks both the
+  /// file name and the header, because a Python module can also start with the Windows magic number
+  /// `MZ`.
   public static boolean isMachineCode(FileTree tree, String path) {
     if (!BINARY_PATH_PATTERN.matcher(path).matches()
         || PYTHON_FILE_PATTERN.matcher(path).matches()) {

@@ -7,17 +7,21 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// Recognises the lines that delvewheel adds to a module, so that Windows finds bundled libraries.
+/// Accepts the code that delvewheel inserts into a Python module so that Windows can find the
+/// wheel's bundled DLLs.
 final class DelvewheelPatchRule implements HarmlessDifferenceRule {
   private static final String PATCH_START_MARKER = "# start delvewheel patch\n";
   private static final String PATCH_END_MARKER = "# end delvewheel patch\n";
 
-  /// What may precede the patch. Anywhere else, its quotes could end a string of the source.
+  /// Matches the text allowed before a delvewheel patch: whitespace, comments, docstrings and
+  /// `__future__` imports. At any other position, quotes in the patch could close a string literal
+  /// of the original module.
   private static final Pattern MODULE_PREAMBLE_PATTERN =
       Pattern.compile(
           "(?s)\\G(?:\\s+|#[^\n\r]*|[ru]?(\"{3}|'{3}).*?(?<!\\\\)\\1|from __future__ import [\\w, ]+)");
 
-  /// The SHA-256 of each known patch, after [#normalizePatch].
+  /// The SHA-256 hashes of the patches that known delvewheel versions insert, computed after
+  /// [#normalizePatch].
   private static final Set<String> KNOWN_PATCH_HASHES =
       Set.of(
           // delvewheel 1.1.4, 1.2.0
@@ -65,7 +69,7 @@ final class DelvewheelPatchRule implements HarmlessDifferenceRule {
               (moduleContent, sourceContent) ->
                   isSourceWithKnownPatch(moduleContent, sourceContent, projectName));
     }
-    // delvewheel gives a package without `__init__.py` a new one.
+    // If a package has no `__init__.py`, delvewheel creates one that contains only the patch.
     return path.endsWith("/__init__.py")
         && trees.expected.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
         && trees.project().predictedContents().isInstalledPathInPackage(path)
@@ -74,7 +78,8 @@ final class DelvewheelPatchRule implements HarmlessDifferenceRule {
             path, moduleContent -> isSourceWithKnownPatch(moduleContent, new byte[0], projectName));
   }
 
-  /// Whether a module is its source plus a known patch that loads from the project's own folder.
+  /// Returns true if the module equals its source plus a known delvewheel patch that loads DLLs
+  /// from `<project>.libs`.
   static boolean isSourceWithKnownPatch(
       byte[] moduleContent, byte[] sourceContent, ProjectName projectName) {
     String moduleText = FileContentClassifier.decodeLatin1WithLf(moduleContent);
@@ -99,13 +104,15 @@ final class DelvewheelPatchRule implements HarmlessDifferenceRule {
     if (!sourceText.startsWith(preamble)) {
       return false;
     }
-    // Splitting a line could turn the rest of a comment into code.
+    // The patch must not split a source line, because that could turn the rest of a comment into
+    // code.
     String sourceAfterPreamble = sourceText.substring(preamble.length());
     return (preamble.isEmpty() || sourceAfterPreamble.lines().findFirst().orElse("").isBlank())
         && sourceAfterPreamble.strip().equals(textAfterPatch);
   }
 
-  /// Drops what varies: the tool's version, the module's depth and the project's name.
+  /// Removes the parts of a delvewheel patch that vary between wheels: the delvewheel version, the
+  /// relative path to the DLLs, and the project's name and version.
   private static String normalizePatch(String patch, ProjectName projectName) {
     String projectNameRegex = "(?i:" + projectName.value().replace("-", "[_.]") + ")";
     return patch

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// Files that say something only to development tools.
+/// Accepts added or missing files that matter only to development tools, such as `py.typed` and
+/// `.gitignore`.
 final class DevToolMarkerFileRules {
   private static final Set<String> EMPTY_MARKER_FILE_NAMES =
       Set.of("py.typed", ".gitkeep", ".keep");
@@ -15,7 +16,8 @@ final class DevToolMarkerFileRules {
 
   private DevToolMarkerFileRules() {}
 
-  /// An empty marker, in a package's folder that exists without it.
+  /// Returns true if the published archive adds an empty `py.typed`, `.gitkeep` or `.keep` file to
+  /// a directory that would exist anyway.
   static boolean isAddedEmptyMarker(PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);
     return EMPTY_MARKER_FILE_NAMES.contains(ArchiveMemberPaths.fileName(path))
@@ -32,7 +34,8 @@ final class DevToolMarkerFileRules {
         && trees.published.fingerprint(path).size() == 0;
   }
 
-  /// A missing file such as `.gitignore`.
+  /// Returns true if `path` is a development tool's file, such as `.gitignore`, that the published
+  /// archive omits.
   static boolean isMissingDevToolFile(PublishedAndExpectedFileTrees trees, String path) {
     return trees.isMissing(path)
         && DEV_TOOL_FILE_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches()

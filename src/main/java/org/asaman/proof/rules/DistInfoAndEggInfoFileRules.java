@@ -13,7 +13,8 @@ import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// The files in `.dist-info` and egg-info that a build tool writes, each in its own format.
+/// Accepts the files that build tools generate in `.dist-info` and `.egg-info` directories, if each
+/// file has its expected format.
 final class DistInfoAndEggInfoFileRules {
   private static final Pattern INSTALLER_METADATA_FILE_PATTERN =
       Pattern.compile(
@@ -25,7 +26,8 @@ final class DistInfoAndEggInfoFileRules {
 
   private DistInfoAndEggInfoFileRules() {}
 
-  /// The path within the metadata's folder; empty for any other file.
+  /// Returns a metadata file's path relative to `.dist-info` or `.egg-info`, such as `RECORD`, or
+  /// `PKG-INFO` for an sdist's top-level metadata. Returns an empty string for any other file.
   static String metadataFileName(PublishedAndExpectedFileTrees trees, String path) {
     if (trees.comparisonKind != FileTreeComparisonKind.SOURCE) {
       return path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
@@ -42,7 +44,8 @@ final class DistInfoAndEggInfoFileRules {
     return INSTALLER_METADATA_FILE_PATTERN.matcher(fileName).matches();
   }
 
-  /// RECORD lists nothing outside the wheel's folders. Uninstalling deletes whatever it lists.
+  /// Returns true if `path` is a RECORD file that lists nothing outside the wheel's own files and
+  /// directories. This matters because uninstalling deletes every listed path.
   static boolean isRecordConfinedToWheel(PublishedAndExpectedFileTrees trees, String path) {
     return metadataFileName(trees, path).equals("RECORD")
         && trees.published instanceof PathMappedFileTree(FileTree wheel, _)
@@ -64,7 +67,9 @@ final class DistInfoAndEggInfoFileRules {
         || (!directory.isEmpty() && !recordedPath.endsWith("/..") && wheel.hasDirectory(directory));
   }
 
-  /// WHEEL has only the usual fields. `Root-Is-Purelib` may differ if all modules move together.
+  /// Returns true if `path` is a WHEEL file with only standard fields. If the wheel has files in
+  /// `.data/purelib` or `.data/platlib`, `Root-Is-Purelib` must also match the rebuilt wheel, when
+  /// there is one.
   static boolean isStandardWheelMetadata(PublishedAndExpectedFileTrees trees, String path) {
     if (!metadataFileName(trees, path).equals("WHEEL")) {
       return false;
@@ -112,7 +117,8 @@ final class DistInfoAndEggInfoFileRules {
     return switch (fileName) {
       case "zip-safe", "not-zip-safe", "dependency_links.txt" -> text.isBlank();
       case "top_level.txt" -> text.matches("[\\w./\r\n-]*");
-      // pkg_resources imports these.
+      // pkg_resources imports every package listed in this file, so each must belong to the
+      // project.
       case "namespace_packages.txt" ->
           text.lines()
               .allMatch(line ->
@@ -130,14 +136,16 @@ final class DistInfoAndEggInfoFileRules {
       case "DELVEWHEEL" -> text.matches("Version: [\\w.]+\\s*(Arguments: \\[.*]\\s*)?");
       case "RECORD.p7s" ->
           text.matches(
-              "(?s)0.{1,4}\\x06\\x09\\x2a\\x86\\x48\\x86\\xf7\\x0d\\x01\\x07.*"); // PKCS #7
+              // PKCS #7 signature header
+              "(?s)0.{1,4}\\x06\\x09\\x2a\\x86\\x48\\x86\\xf7\\x0d\\x01\\x07.*");
       default ->
           fileName.matches("RECORD\\.jws|(pbr|metadata|scm_\\w+)\\.json")
               && FileContentClassifier.isJson(content);
     };
   }
 
-  /// setuptools installs what `SOURCES.txt` lists, so each line must name its file plainly.
+  /// Returns true if `path` is a harmless generated file in an sdist's `.egg-info`. `SOURCES.txt`
+  /// may contain only normalized paths, because setuptools installs the files listed there.
   static boolean isHarmlessEggInfoFile(PublishedAndExpectedFileTrees trees, String path) {
     return metadataFileName(trees, path).equals("SOURCES.txt")
         ? trees.publishedContentMatches(

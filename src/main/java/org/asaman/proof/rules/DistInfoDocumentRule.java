@@ -7,8 +7,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 
-/// A text in `.dist-info`, such as a licence, that comes from the source or that the wheel leaves
-/// out.
+/// Accepts a document in `.dist-info`, such as a license, that is either a copy of a source file or
+/// missing from the published wheel.
 final class DistInfoDocumentRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
@@ -20,7 +20,8 @@ final class DistInfoDocumentRule implements HarmlessDifferenceRule {
             : findSourcePath(trees, path).isPresent());
   }
 
-  /// Licences keep their path below `licenses/`. Older tools keep only the name.
+  /// Finds the source file that a `.dist-info` document was copied from. Current backends preserve
+  /// the source path under `licenses/`; older backends preserve only the file name.
   @Override
   public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.published.hasFile(path)) {

@@ -2,13 +2,14 @@ package org.asaman.proof.rules;
 
 import java.util.Set;
 
-/// A step from the commit to the wheel, at which two trees are compared.
+/// Identifies which two file trees are compared, such as an sdist and its Git commit.
 public enum FileTreeComparisonKind {
-  /// The source distribution, with the commit.
+  /// Compares an sdist with its Git commit.
   SOURCE,
-  /// The wheel, with the plan of its source.
+  /// Compares a published wheel with the contents predicted from its source, without running a
+  /// build.
   CONTENTS,
-  /// The wheel, with its rebuild.
+  /// Compares a published wheel with a wheel rebuilt from source.
   REBUILD;
 
   static final Set<FileTreeComparisonKind> ALL = Set.of(values());

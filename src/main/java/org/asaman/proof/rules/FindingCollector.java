@@ -23,8 +23,8 @@ import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.FileTree;
 
-/// Collects what no rule explains at the links that need no build. A later entry for a file
-/// replaces the earlier one.
+/// Collects the findings from comparing an sdist with its commit, or a wheel with its source. Keeps
+/// one finding per file; a later finding replaces an earlier one.
 public final class FindingCollector {
   private static final int MAX_DETAIL_CHARS = 200;
   private static final int MAX_FILES_WITH_DIFF = 50;
@@ -57,7 +57,7 @@ public final class FindingCollector {
             newFinding.withFingerprint(newFinding.fingerprint().or(existingFinding::fingerprint)));
   }
 
-  /// Replaces only a note.
+  /// Adds the finding if the file has no finding yet, or only an informational one.
   public void addIfAbsentOrInformational(VerificationFinding finding) {
     findingsByPath.merge(
         finding.path(),
@@ -77,7 +77,8 @@ public final class FindingCollector {
     return findingsByPath.containsKey(path);
   }
 
-  /// Turns the finding of an inert file into a note.
+  /// Makes a file's finding informational if nothing executes or loads the file, as with a type
+  /// stub.
   public void downgradeIfNeverLoaded(
       PublishedAndExpectedFileTrees trees, String path, String archivePath) {
     findingsByPath.computeIfPresent(
@@ -86,13 +87,15 @@ public final class FindingCollector {
             NeverLoadedFileDetector.isNeverLoaded(trees, path) ? finding.asNote() : finding);
   }
 
-  /// Gives their digests to the findings that have none.
+  /// Applies `fingerprinter` to each finding that does not have a [FindingFingerprint] yet.
   public void attachMissingFingerprints(UnaryOperator<VerificationFinding> fingerprinter) {
     findingsByPath.replaceAll(
         (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
   }
 
-  /// Where the content is not what is wrong with a file, the digest covers the finding too.
+  /// Returns a copy of the finding with the hashes of the published file and its source file. If
+  /// the problem is not the file's content (a symlink, for example), the published hash also covers
+  /// the finding's type and detail.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding,
       FileTree publishedFiles,
@@ -119,7 +122,8 @@ public final class FindingCollector {
             sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
 
-  /// The same for a file that has one path on both sides.
+  /// Returns a copy of the finding with the hashes of the affected file, which has the same path in
+  /// `publishedFiles` and `sourceFiles`.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedFiles, FileTree sourceFiles) {
     return attachFingerprint(
@@ -129,14 +133,16 @@ public final class FindingCollector {
         Optional.of(finding.path()).filter(sourceFiles::hasFile).map(sourceFiles::fingerprint));
   }
 
-  /// Findings and notes, the worst first.
+  /// Returns all findings, including informational ones, most severe first.
   public List<VerificationFinding> sortedFindings() {
     return findingsByPath.values().stream().sorted(VerificationFinding.WORST_FIRST).toList();
   }
 
-  /// Adds a file that both sides have, with the changed lines for the first 50.
+  /// Adds a finding for a file whose published content differs from the expected content. Only the
+  /// first [#MAX_FILES_WITH_DIFF] files get a line diff.
   ///
-  /// @param archivePath its path in the release
+  /// @param path the file's path in `trees`
+  /// @param archivePath the file's path in the published archive
   public void addChangedFile(
       FindingType findingType,
       PublishedAndExpectedFileTrees trees,
@@ -186,8 +192,8 @@ public final class FindingCollector {
         List.of());
   }
 
-  /// Adds every requirement or entry point that only one side has. Returns whether the file has
-  /// any.
+  /// Adds a finding that lists the unexpected and missing requirements or entry points in a
+  /// metadata file. Returns true if a finding was added.
   public boolean addMetadataMismatch(
       PublishedAndExpectedFileTrees trees, String path, String archivePath) {
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =

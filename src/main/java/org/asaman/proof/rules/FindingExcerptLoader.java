@@ -17,7 +17,8 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 
-/// Adds the text of suspicious files to their findings. The worst findings get theirs first.
+/// Attaches the first lines of each suspicious file to its finding, for display in reports. The
+/// total excerpt size is limited, and the most severe findings take priority.
 public final class FindingExcerptLoader {
   private static final int MAX_INFORMATIONAL_EXCERPT_BYTES = 1024;
 
@@ -37,7 +38,8 @@ public final class FindingExcerptLoader {
                 : Optional.empty());
   }
 
-  /// Follows no link: its target could be a secret, and reports get published.
+  /// Attaches excerpts of installed files to the findings. Skips symlinks and files outside the
+  /// environment, which could leak a secret into a published report.
   public static List<VerificationFinding> attachExcerptsFromEnvironment(
       List<VerificationFinding> findings, Path sitePackages, Path environmentRoot) {
     return attachExcerpts(
@@ -76,11 +78,13 @@ public final class FindingExcerptLoader {
 
   private static Optional<byte[]> readExcerptBytes(
       VerificationFinding finding, FilePrefixReader reader, int maxBytes) {
-    // A note on a file that both sides have shows its changed lines.
+    // Only failing findings and informational findings about added files need an excerpt. An
+    // informational finding about a changed file already shows a diff.
     if (!finding.isMismatch() && !(finding.isNote() && !finding.existsInReference())) {
       return Optional.empty();
     }
-    // Python runs the other lines of a .pth file that holds a NUL byte.
+    // Skip binary files, detected by a NUL byte. Keep `.pth` files, because Python runs their other
+    // lines even if one line contains a NUL.
     return ExceptionTranslator.read(
             finding.path(), () -> reader.readFirstBytes(finding.path(), maxBytes))
         .filter(bytes ->

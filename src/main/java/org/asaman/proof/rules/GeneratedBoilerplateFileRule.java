@@ -9,15 +9,17 @@ import java.util.stream.Stream;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// A file whose text follows from the settings: maturin's `__init__.py`, the loader of a namespace
-/// package, or a `.pth` file that `setup.py` spells out.
+/// Accepts a generated file whose text can be predicted from the build configuration. Examples are
+/// maturin's `__init__.py`, setuptools' `*-nspkg.pth`, and a `.pth` file whose text is a literal in
+/// `setup.py`.
 final class GeneratedBoilerplateFileRule implements HarmlessDifferenceRule {
   private static final String NAMESPACE_PTH_FILE_REGEX = "[^/]+-nspkg\\.pth";
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (path.matches(NAMESPACE_PTH_FILE_REGEX)) {
-      // Its name holds the version of Python.
+      // The name of a `*-nspkg.pth` file includes the Python version, so the published file may
+      // have a different name than expected.
       return (trees.published.hasFile(path)
               ? Stream.of(path)
               : trees.published.paths().stream()
@@ -36,7 +38,7 @@ final class GeneratedBoilerplateFileRule implements HarmlessDifferenceRule {
         || !(FileExecutionRisk.isPthOrStartFile(path) || path.endsWith("/__init__.py"))) {
       return false;
     }
-    // Older versions of maturin write only the first lines.
+    // Older maturin versions omit the final `if hasattr` block from `__init__.py`.
     return trees.project().predictedContents().findGeneratedText(path).stream()
         .flatMap(text -> Stream.of(text, text.split("\nif hasattr", 2)[0]))
         .anyMatch(text ->
@@ -53,7 +55,8 @@ final class GeneratedBoilerplateFileRule implements HarmlessDifferenceRule {
     return Optional.empty();
   }
 
-  /// setuptools writes one line for each namespace package, and for each that holds one.
+  /// Returns the lines that setuptools may write to a `*-nspkg.pth` file for the given namespace
+  /// packages and their parents.
   private static Set<String> generateNamespacePthLines(Set<String> namespaces) {
     Set<String> pthLines = new HashSet<>();
     for (String namespace :

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.asaman.formats.python.IniFile;
 import org.asaman.proof.tree.FileTree;
 
-/// The `setup.cfg` that setuptools writes into each sdist: the commit's options, and the tags of
-/// the version.
+/// Accepts the `setup.cfg` that setuptools writes into an sdist. The file must contain the options
+/// from the Git commit, plus version options such as `tag_build` in `[egg_info]`.
 final class GeneratedSetupCfgRule implements HarmlessDifferenceRule {
   private static final Set<String> VERSION_TAG_OPTIONS =
       Set.of("tag_build", "tag_date", "tag_svn_revision");
@@ -65,7 +65,8 @@ final class GeneratedSetupCfgRule implements HarmlessDifferenceRule {
         .orElse(text);
   }
 
-  /// setuptools adds no comment.
+  /// Returns the comment lines in `setup.cfg`. setuptools never adds comments, so a new comment
+  /// means that someone edited the file.
   private static Set<String> readCommentLines(FileTree tree) {
     return tree.readText("setup.cfg")
         .lines()
@@ -74,8 +75,9 @@ final class GeneratedSetupCfgRule implements HarmlessDifferenceRule {
         .collect(Collectors.toSet());
   }
 
-  /// Older versions write the names of options in lower case. That matters where they name
-  /// packages.
+  /// Returns the option values keyed by `[section, name]`. Names are lowercased, as older
+  /// setuptools versions do, except in `options.*` sections, where they can be case-sensitive
+  /// package names.
   private static Map<List<String>, String> flattenOptions(
       IniFile config, Set<String> ignoredTagOptions) {
     Map<List<String>, String> valuesBySectionAndName = new HashMap<>();

@@ -18,8 +18,9 @@ import org.asaman.proof.project.DeclaredProjectMetadata;
 import org.asaman.proof.project.DeclaredRequirement;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The `setup.py` that older versions of Poetry and flit add. It may only pass constants to
-/// `setup()`. Without a build script neither backend runs it, so it grants nothing.
+/// Accepts the `setup.py` that older Poetry and flit versions add to an sdist, if the script only
+/// passes literals to `setup()`. Neither backend runs this file unless the project has a custom
+/// build script.
 final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
   private static final Pattern ALLOWED_KEYWORD_PATTERN =
       Pattern.compile(
@@ -47,7 +48,8 @@ final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
         .isPresent();
   }
 
-  /// Empty unless the script is an import, assignments and one call.
+  /// Returns the keyword arguments of the `setup()` call. Returns empty unless the script consists
+  /// of one import, simple assignments and that call.
   private static Optional<Map<String, PythonAstNode>> parseSetupArguments(
       List<PythonAstNode> statements) {
     if (statements.size() < 2
@@ -100,7 +102,8 @@ final class GeneratedSetupPyRule implements HarmlessDifferenceRule {
     return Optional.of(arguments);
   }
 
-  /// Whoever runs the script by hand must get nothing that the commit does not declare.
+  /// Returns true if a `setup()` argument is a literal that agrees with the metadata in the Git
+  /// commit. Running `setup.py` by hand must not install anything that the commit does not declare.
   private static boolean isAllowedSetupArgument(
       PublishedAndExpectedFileTrees trees, String keyword, PythonAstNode value) {
     if (!ALLOWED_KEYWORD_PATTERN.matcher(keyword).matches()

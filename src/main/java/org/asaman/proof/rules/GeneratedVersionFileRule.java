@@ -17,8 +17,9 @@ import org.asaman.proof.project.PredictedWheelContents;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// Recognises the version files of setuptools-scm, hatch, PDM and versioneer. Such a file is code,
-/// so every statement must come from their templates, or from the project's own.
+/// Accepts the version files, such as `_version.py`, that setuptools-scm, hatch, PDM and versioneer
+/// generate. A version file is executable code, so every statement must match the tool's template
+/// or the project's custom template.
 final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
   private static final int MAX_FILE_BYTES = 4096;
   private static final String VERSION_VARIABLE_REGEX =
@@ -62,12 +63,14 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
   private static final Pattern CODE_LIKE_TEXT_PATTERN =
       Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
 
-  /// Another encoding, such as UTF-7, can turn a comment into code.
+  /// Matches characters other than printable ASCII, and encoding declarations other than UTF-8. An
+  /// encoding such as UTF-7 can turn a comment into code.
   private static final Pattern UNSAFE_ENCODING_PATTERN =
       Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
 
-  /// The trusted settings must name the file, and it must hide no other module. Only Python takes
-  /// `#` for a comment, and only Python or a plain text may hold the version.
+  /// Returns true if the build configuration names `path` as a version file, and the file only
+  /// states the release version and shadows no module. The file must be Python or plain text, and
+  /// only a Python file may contain `#` comments.
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (SetuptoolsScmTemplateMatcher.matchesRenderedTemplate(trees, path)) {
@@ -110,8 +113,8 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
             || path.matches("_\\w*version\\w*\\.py");
   }
 
-  /// Whether a new comment or docstring holds more than prose. Build scripts cut a line out of such
-  /// a file, and run it.
+  /// Returns true if the published file adds a comment or docstring that looks like code. Some
+  /// build scripts extract a line from the version file and execute it, so even a comment can run.
   static boolean hasCodeInNewComments(PublishedAndExpectedFileTrees trees, String path) {
     String publishedText = trees.published.readText(path);
     String expectedText = trees.expected.hasFile(path) ? trees.expected.readText(path) : "";
@@ -134,7 +137,7 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
         .anyMatch(CODE_LIKE_TEXT_PATTERN.asPredicate());
   }
 
-  /// Whether the trusted settings name the file.
+  /// Returns true if the project's build configuration names `path` as a version file.
   static boolean isConfiguredVersionFile(PublishedAndExpectedFileTrees trees, String path) {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     return Stream.of(
@@ -146,7 +149,8 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
         .anyMatch(predictedContents::isVersionFile);
   }
 
-  /// The names under which a module offers the version. Without one, an import fails.
+  /// Returns the variables that a module assigns a version string to, such as `__version__`. A
+  /// generated replacement must keep all of these variables, or imports would fail.
   private static Set<String> findVersionVariableNames(String text) {
     return VERSION_ASSIGNMENT_PATTERN
         .matcher(text.replaceAll("#.*", ""))
@@ -156,7 +160,8 @@ final class GeneratedVersionFileRule implements HarmlessDifferenceRule {
         .collect(Collectors.toSet());
   }
 
-  /// The version that a file states; empty if it holds anything else.
+  /// Returns the version in a generated version file, or empty if the file contains anything
+  /// besides the version and known boilerplate.
   private static Optional<Version> parseVersionFile(byte[] content) {
     String text = FileContentClassifier.decodeLatin1WithLf(content);
     if (content.length > MAX_FILE_BYTES || UNSAFE_ENCODING_PATTERN.matcher(text).find()) {

@@ -14,7 +14,8 @@ import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileContentFingerprint;
 
-/// What a checkout or `git archive` makes of a file, by the commit's `.gitattributes`.
+/// Accepts the changes that `git checkout` or `git archive` makes to a file because of
+/// `.gitattributes`, such as Git LFS downloads and `export-subst` expansion.
 final class GitAttributesConversionRule implements HarmlessDifferenceRule {
   private static final Pattern LFS_POINTER_PATTERN =
       Pattern.compile("version \\S+/spec/v1\noid sha256:([0-9a-f]{64})\nsize (\\d{1,18})\n");
@@ -73,7 +74,8 @@ final class GitAttributesConversionRule implements HarmlessDifferenceRule {
             });
   }
 
-  /// Git stores such a text as UTF-8. The machine chooses the order of bytes, unless the name does.
+  /// Converts text from Git's internal UTF-8 to the given `working-tree-encoding`. Returns both
+  /// byte orders for plain UTF-16 and UTF-32, where the order depends on the publisher's machine.
   private static Stream<String> encodeForWorkingTree(String committedText, String encoding) {
     String encodingName = encoding.toUpperCase(Locale.ROOT);
     boolean isByteOrderUnspecified = encodingName.matches("UTF-?(16|32)");

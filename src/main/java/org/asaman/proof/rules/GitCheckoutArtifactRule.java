@@ -3,14 +3,15 @@ package org.asaman.proof.rules;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 
-/// What git itself writes into a checkout.
+/// Accepts files in an sdist that Git creates during a checkout: a submodule's `.git` file, and the
+/// text file that replaces a symlink on Windows.
 final class GitCheckoutArtifactRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.published.hasFile(path) || !(trees.expected instanceof CommitFileTree commit)) {
       return false;
     }
-    // The pointer in a submodule must lead to nothing in the release.
+    // A submodule's `.git` file must not point to a Git directory that is shipped inside the sdist.
     if (path.endsWith("/.git")) {
       return commit.isSubmodule(
               ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(path)))
@@ -21,7 +22,8 @@ final class GitCheckoutArtifactRule implements HarmlessDifferenceRule {
           && trees.published.paths().stream()
               .noneMatch(otherPath -> ("/" + otherPath).contains("/.git/"));
     }
-    // On Windows, a link becomes a file that holds the target. That is no module.
+    // On Windows, Git checks out a symlink as a text file containing the target path. Such a file
+    // is not a valid module, so accept it only if it is not installed.
     return commit
         .findSymlinkTarget(path)
         .filter(target -> !trees.isInstalled(path) && target.equals(trees.published.readText(path)))

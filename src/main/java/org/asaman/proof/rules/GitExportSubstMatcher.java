@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 
-/// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
-/// others depend on the publisher's tags and branches, and may hold nothing but their names.
+/// Checks the text that `git archive` substitutes for `$Format:...$` placeholders. Most values are
+/// computed from the commit. Values that depend on the publisher's tags and branches may contain
+/// only ref names.
 record GitExportSubstMatcher(GitCommitTree commit) {
   private static final int MAX_PLACEHOLDERS = 50;
   private static final Pattern FORMAT_DIRECTIVE_PATTERN =
@@ -21,7 +22,8 @@ record GitExportSubstMatcher(GitCommitTree commit) {
       Pattern.compile("%(\\([^)]*+\\)|x\\p{XDigit}{2}|[ac].|.)|[^%]++");
   private static final String REF_NAME_REGEX = "\\w[\\w./+#@-]{0,100}";
 
-  /// Whether `publishedText` is the template with all of its places filled in.
+  /// Returns true if `publishedText` equals `template` with every `$Format:...$` placeholder
+  /// expanded.
   boolean matchesExpansion(String template, String publishedText) {
     List<MatchResult> directives = FORMAT_DIRECTIVE_PATTERN.matcher(template).results().toList();
     if (directives.stream()
@@ -56,7 +58,8 @@ record GitExportSubstMatcher(GitCommitTree commit) {
 
   private String buildExpansionRegex(String formatToken) {
     if (formatToken.startsWith("%(describe")) {
-      // Git fills in only one of these in an archive, and none before 2.32.
+      // `%(describe)` may stay unexpanded: Git expands only one per archive, and none before
+      // version 2.32.
       return "(?>%s|%s-\\d{1,6}-g%s|%s|)"
           .formatted(
               Pattern.quote(formatToken),
@@ -75,7 +78,7 @@ record GitExportSubstMatcher(GitCommitTree commit) {
                       .split(" "))
               .map(GitExportSubstMatcher::buildAbbreviatedIdRegex)
               .collect(Collectors.joining(" "));
-      // Git 2.45 changed how it writes UTC.
+      // Git 2.45 and later write UTC as `Z` instead of `+00:00`, so accept both.
       case "%cI", "%aI" ->
           commit
               .expandPlaceholder(formatToken)
@@ -98,14 +101,16 @@ record GitExportSubstMatcher(GitCommitTree commit) {
         .collect(Collectors.joining("", "(?:(?!)", ")"));
   }
 
-  /// Tools take the version from the tags. The branches of that day are gone.
+  /// Builds a regex for Git's ref list, such as `HEAD -> main, tag: v1.0`. Tags must belong to the
+  /// commit, because build tools derive the version from them. Any branch name is allowed, because
+  /// branches move after a release.
   private String buildRefListRegex() {
     String refRegex =
         "(?>tag: " + buildTagRegex() + "|(?!tag: )(?:HEAD -> )?+" + REF_NAME_REGEX + ")";
     return refRegex + "(?:, " + refRegex + "){0,50}+";
   }
 
-  /// The start of an id, with at least four digits.
+  /// Builds a regex that matches any prefix of a Git object ID with at least four hex digits.
   private static String buildAbbreviatedIdRegex(String objectId) {
     return objectId.isEmpty()
         ? ""

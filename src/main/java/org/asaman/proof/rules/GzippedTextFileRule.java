@@ -11,7 +11,8 @@ import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.FileTree;
 
-/// The same text data, which one side has packed with gzip.
+/// Accepts a file that differs from the expected file only by gzip compression, such as
+/// `data.json.gz` in place of `data.json`.
 final class GzippedTextFileRule implements HarmlessDifferenceRule {
   private static final Pattern TEXT_DATA_PATH_PATTERN =
       Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/|\\.data/scripts/).*\\.(json|txt|csv|tsv|xml)");
@@ -47,7 +48,8 @@ final class GzippedTextFileRule implements HarmlessDifferenceRule {
         && FileContentClassifier.isPlainText(tree.readFirstBytes(path, 4096));
   }
 
-  /// Refuses comments and extra fields in the header, and anything after the data.
+  /// Returns true if the gzip file decompresses to the expected content. Rejects header comments,
+  /// extra fields and trailing bytes, which could hide data.
   private static boolean decompressesTo(
       FileTree tree, String path, FileContentFingerprint expectedFingerprint) {
     byte[] headerBytes = tree.readFirstBytes(path, GZIP_HEADER_BYTES + 256);

@@ -2,14 +2,16 @@ package org.asaman.proof.rules;
 
 import java.util.Optional;
 
-/// Explains a difference between two trees. A file's name only selects a rule; its content decides.
+/// Recognizes one kind of harmless difference between published files and expected files. A rule
+/// must check a file's content, and never trust the file name alone.
 interface HarmlessDifferenceRule {
-  /// Whether the difference is harmless.
+  /// Returns true if this rule shows that the difference at `path` is harmless.
   ///
-  /// @param path a file that one side lacks, or that the two have with different content
+  /// @param path a file that is added, missing or changed in the published archive
   boolean isHarmless(PublishedAndExpectedFileTrees trees, String path);
 
-  /// The file of the source that an explained file comes from.
+  /// Returns the path of the source file that the published file at `path` was produced from, if
+  /// any.
   default Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
     return trees.findSourcePath(path);
   }

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.proof.model.FindingType;
 
-/// The harmless differences, in the order in which they are tried. Whatever none of these explains
-/// is a finding.
+/// Lists the rules that recognize harmless file differences, in the order in which they are tried.
+/// A difference that matches no rule is reported to the user.
 public final class HarmlessDifferenceRuleRegistry {
   static final List<NamedHarmlessDifferenceRule> RULES =
       List.of(
@@ -173,7 +173,9 @@ public final class HarmlessDifferenceRuleRegistry {
 
   private HarmlessDifferenceRuleRegistry() {}
 
-  /// Why a difference is harmless.
+  /// Identifies the rule that accepted a file difference as harmless.
+  ///
+  /// @param sourcePath the source file that the published file was produced from, if any
   public record RuleMatch(String ruleName, FindingType findingType, Optional<String> sourcePath) {}
 
   public static Optional<RuleMatch> findMatchingRule(

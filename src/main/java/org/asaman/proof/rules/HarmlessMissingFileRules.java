@@ -8,7 +8,8 @@ import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// A file that the wheel may lack, as the package does the same without it.
+/// Accepts the absence of files that do not affect how the installed package behaves, such as
+/// tests.
 final class HarmlessMissingFileRules {
   private static final Pattern NAMESPACE_DECLARATION_PATTERN =
       Pattern.compile(
@@ -18,7 +19,8 @@ final class HarmlessMissingFileRules {
 
   private HarmlessMissingFileRules() {}
 
-  /// An `__init__.py` that only declares a namespace. A folder without one is a namespace too.
+  /// Returns true if the missing file is an `__init__.py` that only declares a namespace package.
+  /// Python treats a directory without `__init__.py` as a namespace package anyway.
   static boolean isMissingNamespaceInit(PublishedAndExpectedFileTrees trees, String path) {
     if (!path.endsWith("/__init__.py")
         || !trees.isMissing(path)
@@ -49,7 +51,8 @@ final class HarmlessMissingFileRules {
     }
   }
 
-  /// A test, or a private package that serves the build. No other module may name it.
+  /// Returns true if the missing file is a test, or part of a build helper package such as
+  /// `_build_utils`, and no other module imports the file.
   static boolean isMissingTestOrBuildHelper(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.isMissing(path)
         || path.startsWith(".")
@@ -61,7 +64,8 @@ final class HarmlessMissingFileRules {
       PythonImportScanner importScanner = trees.expectedImports.get();
       String moduleName =
           ArchiveMemberPaths.fileName(ArchiveMemberPaths.toModulePath(path).orElse(""));
-      // A test that stays may serve the package, so it must not import this one either.
+      // Tests that remain in the wheel must not import the missing module either, because the
+      // package may use those tests at run time.
       return !importScanner.mayImport(
               testName.get(),
               "test",

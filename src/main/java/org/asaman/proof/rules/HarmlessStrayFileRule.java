@@ -10,18 +10,20 @@ import org.asaman.proof.project.StaticallyAnalyzedProject;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// A file that can reach neither the build nor the installed code, such as a leftover among the
-/// docs. Changed code never is one, not even a test.
+/// Accepts an sdist file that can affect neither the build nor the installed package, such as a
+/// leftover file in `docs/`. Never accepts modified code, even in tests.
 final class HarmlessStrayFileRule implements HarmlessDifferenceRule {
   private static final Pattern DEV_TOOL_DIRECTORY_PATTERN =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
 
-  /// Some version of an installer or a backend may read these.
+  /// Matches paths that some version of an installer or build backend may read, such as top-level
+  /// `.toml` and `.cfg` files.
   private static final Pattern BUILD_CONFIG_PATH_PATTERN =
       Pattern.compile(
           "(?is)[^/]*\\.(toml|cfg|conf|ini|in)(\\..*)?|(.*/)?(\\.(git|hg).*|PKG-INFO|\\.\\w*ignore)|build/.*");
 
-  /// Backends and their plug-ins load these by name, in any case of letters.
+  /// Matches paths that build backends and their plugins load automatically, such as `.egg-info`
+  /// and `.cargo`. Matching ignores case.
   private static final Pattern BACKEND_LOADED_PATH_PATTERN =
       Pattern.compile(
           "(?iu)(-info|\\.eggs?|\\.egg-link)(/|$)|^\\.(pdm-build|cargo|(git|hg)(ignore|attributes|modules|_archival\\.txt)?)(/|$)");
@@ -66,7 +68,8 @@ final class HarmlessStrayFileRule implements HarmlessDifferenceRule {
         || project.predictedContents().isSourcePathInPackage(path)) {
       return false;
     }
-    // Only plug-ins read a lock or another tool's settings, and they must be build requirements.
+    // Only custom build code or a plugin would read a lock file or another tool's configuration.
+    // Any plugin would appear among the build requirements.
     boolean isDeclarativeBuild =
         !project.predictedContents().isIncomplete()
             && project.buildScripts().entryScripts().isEmpty()

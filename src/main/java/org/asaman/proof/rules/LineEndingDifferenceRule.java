@@ -4,9 +4,11 @@ import java.util.regex.Pattern;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// A text with CRLF for LF, or the reverse, where that changes nothing.
+/// Accepts a text file that differs only in line endings (CRLF or LF), unless the line endings
+/// could change the file's behavior.
 final class LineEndingDifferenceRule implements HarmlessDifferenceRule {
-  /// The readers of these take both line ends alike, also after a backslash.
+  /// Matches the file types whose parsers treat CRLF and LF alike, even after a line-continuation
+  /// backslash.
   private static final Pattern CRLF_TOLERANT_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1|j2|jinja2?)");
@@ -40,7 +42,8 @@ final class LineEndingDifferenceRule implements HarmlessDifferenceRule {
         || (!isShellScript && isLineEndingInsensitive(path))) {
       return true;
     }
-    // Git on Windows converts whole files, also the scripts that no build or user runs.
+    // Git on Windows converts every line of a file to CRLF. This is harmless even for a script, if
+    // the script is neither installed nor run by the build.
     if (!trees.isInstalled(path)
         && !trees.project().predictedContents().isIncomplete()
         && !trees.project().predictedContents().compileTargets().hasAnyTarget()
@@ -51,7 +54,8 @@ final class LineEndingDifferenceRule implements HarmlessDifferenceRule {
                 !FileContentClassifier.decodeLatin1(content).replace("\r\n", "").contains("\n"))) {
       return true;
     }
-    // In a shell, a backslash continues a line only before LF, and `exit` with a CR is no command.
+    // CRLF changes how a shell script runs: a backslash no longer continues a line, and `exit`
+    // followed by CR is an unknown command.
     boolean isWindowsWheel =
         trees
             .wheelName

@@ -17,12 +17,14 @@ import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.project.PredictedWheelContents;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// A module that only assigns literals and states the wheel's version, where the project expects
-/// one.
+/// Accepts a generated Python module that only assigns literals and declares the release version,
+/// such as `__version__ = "1.2"`. The project's build configuration or code must indicate that the
+/// module is expected.
 final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
   private static final int MAX_FILE_BYTES = 8192;
 
-  /// These say which build this is. Any other name may be a switch.
+  /// Matches variable names that only describe a build, such as `__version__` or `git_hash`. Any
+  /// other variable could be a flag that changes the package's behavior.
   private static final Pattern BUILD_INFO_VARIABLE_PATTERN =
       Pattern.compile(
           "(?i)_*((full|short|base|raw|git|scm|vcs|build|release)_)?(version(_(str|string|tuple|info|full|major|minor|micro|patch))?|revision|commit(_(id|hash))?|release|branch|date|major|minor|micro|patch)_*|_*(git|build)_(hash|sha|tag|time|timestamp|describe)_*|is_released?|__all__");
@@ -59,7 +61,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     boolean isConfiguredVersionFile = GeneratedVersionFileRule.isConfiguredVersionFile(trees, path);
     if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
-      // The build may read it.
+      // The build may read a module that was added to the sdist, so allow only variables such as
+      // the version or commit hash.
       return isConfiguredVersionFile
           && publishedVariables.keySet().stream()
               .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate());
@@ -70,7 +73,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
       return false;
     }
     Set<String> importedNames = trees.expectedImports.get().findNamesImportedFrom(path);
-    // An optional import of anything else may be one of local settings.
+    // An import justifies the new module only if it asks for build information, such as the
+    // version. Any other import could be an optional hook for local settings.
     boolean isImportedOnlyForBuildInfo =
         !importedNames.isEmpty()
             && (!importedNames.contains("")
@@ -90,7 +94,9 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
                 .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()));
   }
 
-  /// Only what describes the build may change, and no name that another module uses may go.
+  /// Returns true if the published version module may replace the expected one. Only build
+  /// information, such as the version, may change, and names that other modules import must remain
+  /// defined.
   private static boolean isAllowedReplacement(
       PublishedAndExpectedFileTrees trees,
       String path,
@@ -114,7 +120,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
                       || Objects.equals(
                           publishedVariables.get(name), expectedVariables.get().get(name)));
     }
-    // The build pins a module that works out the version each time.
+    // The source module computes the version at run time. A build script may replace such a module
+    // with constants.
     return trees.comparisonKind != FileTreeComparisonKind.SOURCE
         && ArchiveMemberPaths.fileName(path).contains("version")
         && trees.project().predictedContents().isIncomplete()
@@ -128,7 +135,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
             .noneMatch(collectBoundNames(expectedModule.get())::contains);
   }
 
-  /// The names that a module sets, and `*`.
+  /// Returns the names that a module assigns, imports or defines, plus `*` to match wildcard
+  /// imports.
   private static Set<String> collectBoundNames(PythonAstNode module) {
     Set<String> boundNames = new HashSet<>(Set.of("*"));
     for (PythonAstNode node : module.walk()) {
@@ -168,7 +176,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
             .allMatch(node -> SAFE_LITERAL_PATTERN.matcher(node.text()).matches());
   }
 
-  /// The value of each name; empty if the module does anything else.
+  /// Returns the literal assigned to each variable. Returns empty if the module contains anything
+  /// other than literal assignments, docstrings and imports for type annotations.
   private static Optional<Map<String, PythonAstNode>> parseLiteralAssignments(
       PythonAstNode module) {
     Map<String, PythonAstNode> variables = new HashMap<>();
@@ -195,7 +204,8 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
               : rightHandSide;
       for (PythonAstNode target :
           statement.children().subList(0, statement.children().size() - 1)) {
-        // Python evaluates an annotation too.
+        // Python evaluates type annotations, so an annotation could run code and must be checked
+        // too.
         PythonAstNode nameNode =
             target.kind() == PythonAstNode.Kind.BLOCK
                     && target.child(1).walk().stream()

@@ -3,11 +3,11 @@ package org.asaman.proof.rules;
 import java.util.Set;
 import org.asaman.proof.model.FindingType;
 
-/// A file rule as reports know it.
+/// A [HarmlessDifferenceRule] together with the name that identifies the rule in reports.
 ///
-/// @param name its own, which never changes
-/// @param findingType what the JSON has in `rule`; several rules may share it
-/// @param comparisonKinds where it applies
+/// @param name a unique, stable name, such as `line-ends`
+/// @param findingType the value of the `rule` field in JSON reports; several rules may share a type
+/// @param comparisonKinds the comparisons that the rule applies to
 record NamedHarmlessDifferenceRule(
     String name,
     FindingType findingType,

@@ -10,7 +10,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A file that nothing runs or loads. If no rule explains it, it is a note and no finding.
+/// Detects files that nothing executes or loads, such as type stubs and `.DS_Store`. An unexplained
+/// difference in such a file is reported as informational only.
 public final class NeverLoadedFileDetector {
   private static final Pattern STUB_OR_COMPILER_INPUT_PATTERN =
       Pattern.compile(
@@ -32,7 +33,7 @@ public final class NeverLoadedFileDetector {
       return true;
     }
     if (trees.comparisonKind == FileTreeComparisonKind.SOURCE && !trees.isAdded(path)) {
-      // A release job may adapt the description's links for the index.
+      // A release workflow may rewrite the links in the README so that they work on PyPI.
       return path.matches("README\\.(md|rst)")
           && isNonExecutableText(trees, path)
           && !trees.isInstalled(path)
@@ -41,7 +42,7 @@ public final class NeverLoadedFileDetector {
     }
     String metadataFileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
     if (trees.comparisonKind != FileTreeComparisonKind.SOURCE && !metadataFileName.isEmpty()) {
-      // pkg_resources runs what is in `scripts`.
+      // Exclude `.dist-info/scripts/`, because pkg_resources can run the files there.
       return !DistInfoAndEggInfoFileRules.isReadByInstallers(metadataFileName)
           && !FileNameNormalizer.fold(metadataFileName).startsWith("scripts/")
           && isNonExecutableText(trees, path);
@@ -52,12 +53,13 @@ public final class NeverLoadedFileDetector {
             || isEmptyInitInHeaderDirectory(trees, path));
   }
 
-  /// What a file manager leaves beside other files. No parser takes such a start for its own
-  /// format, but Python finds a zip file by its end, and imports any folder.
+  /// Returns true for a genuine `.DS_Store`, `._*` or `Thumbs.db` file, whose magic number no other
+  /// parser accepts. The file must not embed a ZIP archive or add a new directory, because Python
+  /// could import either.
   private static boolean isHarmlessOsMetadataFile(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = ArchiveMemberPaths.fileName(path);
-    // Whatever reads all files with one suffix reads `._a.txt` too.
+    // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them too.
     return !(fileName.startsWith("._") && !fileName.endsWith(".py") && trees.isInstalled(path))
         && !FileExecutionRisk.runsAtPythonStartup(fileName)
         && !path.startsWith(WheelFileTree.DATA_DIRECTORY)
@@ -66,7 +68,8 @@ public final class NeverLoadedFileDetector {
         && trees.publishedContentMatches(path, content -> hasOsMetadataContent(fileName, content));
   }
 
-  /// Whether a file is named like a type stub, a header or another input of a compiler.
+  /// Returns true if the path names a type stub, a C or C++ file, or a related build file such as
+  /// `CMakeLists.txt`.
   public static boolean isStubOrCompilerInput(String path) {
     return STUB_OR_COMPILER_INPUT_PATTERN.matcher(path).matches();
   }
@@ -83,10 +86,13 @@ public final class NeverLoadedFileDetector {
                 entry -> fileName.matches(entry.getKey()) && text.startsWith(entry.getValue()));
   }
 
-  /// A header in the folder of another project could replace one of that project's.
+  /// Returns true if an added stub or header is inside the project's own directories and cannot
+  /// affect the build. In another project's directory, the file could overwrite one of that
+  /// project's headers.
   private static boolean isInSafeLocation(PublishedAndExpectedFileTrees trees, String path) {
     if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
-      // A build can read what an sdist adds. Only mypyc reads stubs.
+      // A build could compile a file that was added to the sdist. Type stubs matter only if the
+      // build uses mypyc.
       PredictedWheelContents predictedContents = trees.project().predictedContents();
       return predictedContents.isSourcePathInPackage(path)
           && (path.endsWith(".pyi")
@@ -105,7 +111,8 @@ public final class NeverLoadedFileDetector {
             && Stream.of(path.split("[/.]")).anyMatch(trees::isProjectName));
   }
 
-  /// An empty `__init__.py`, in a new folder of headers.
+  /// Returns true if the file is an empty `__init__.py` in an added directory that contains C
+  /// headers.
   private static boolean isEmptyInitInHeaderDirectory(
       PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);

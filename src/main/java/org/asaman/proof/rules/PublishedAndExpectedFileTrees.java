@@ -29,8 +29,8 @@ import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// The two trees of a link, with the same paths. The files of a wheel are at their
-/// [WheelFileTree#toInstalledLayout] paths.
+/// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
+/// from its source. Both trees use the same path layout; wheel files are keyed by install path.
 public final class PublishedAndExpectedFileTrees {
   private static final int MAX_FILES_PER_MODULE = 8;
   private static final int MAX_SAME_CONTENT_MATCHES = 50;
@@ -38,10 +38,11 @@ public final class PublishedAndExpectedFileTrees {
 
   final FileTreeComparisonKind comparisonKind;
 
-  /// What the uploader published.
+  /// The files of the published wheel or sdist that is being verified.
   final FileTree published;
 
-  /// What the trusted side gives.
+  /// The trusted files to compare with: the Git commit, the predicted wheel contents or the rebuilt
+  /// wheel.
   final FileTree expected;
 
   final Optional<WheelName> wheelName;
@@ -60,7 +61,8 @@ public final class PublishedAndExpectedFileTrees {
   final Supplier<PythonImportScanner> expectedImports;
   final Supplier<PythonImportScanner> publishedImports;
 
-  /// Whether a folder of the source has all its modules in an installed one.
+  /// Caches whether every module in a source directory was copied to a wheel directory. The key is
+  /// `[sourceDirectory, wheelDirectory]`.
   final Map<List<String>, Boolean> completePackageCopyCache = new HashMap<>();
 
   private final Map<String, Map<String, List<String>>> sourcePathsByNameAndHash = new HashMap<>();
@@ -87,9 +89,10 @@ public final class PublishedAndExpectedFileTrees {
                 .collect(Collectors.toSet()));
   }
 
-  /// For the link from the commit to the sdist.
+  /// Creates the trees for comparing an sdist with its Git commit.
   ///
-  /// @param sdist is read only to learn what a build of it would install; it grants nothing
+  /// @param sdist the untrusted sdist, whose build configuration is used only to predict which
+  ///   files would be installed
   public static PublishedAndExpectedFileTrees forSdistAndCommit(
       StaticallyAnalyzedProject sdist, StaticallyAnalyzedProject commit) {
     return new PublishedAndExpectedFileTrees(
@@ -129,7 +132,8 @@ public final class PublishedAndExpectedFileTrees {
         List.of());
   }
 
-  /// The trusted side's settings.
+  /// Returns the source project that the expected files come from, including its build
+  /// configuration.
   StaticallyAnalyzedProject project() {
     return project.get();
   }
@@ -142,8 +146,8 @@ public final class PublishedAndExpectedFileTrees {
     return published.hasFile(path) && !expected.hasFile(path);
   }
 
-  /// Whether the uploader added a file that Windows or macOS may put at another path. No rule can
-  /// judge that.
+  /// Returns true if the published archive adds a file whose path may collide with another path on
+  /// Windows or macOS, as `Util.py` does with `util.py`. Such a file is never considered harmless.
   boolean isAddedWithAmbiguousPath(String path) {
     return isAdded(path)
         && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::canAliasAnotherName)
@@ -179,8 +183,8 @@ public final class PublishedAndExpectedFileTrees {
     return installedSourcePaths.get().contains(sourcePath);
   }
 
-  /// Whether an installed path is inside one of the project's own packages. Other projects share a
-  /// namespace.
+  /// Returns true if an install path is inside one of the project's own packages. Namespace
+  /// packages that other projects may share do not count.
   boolean isInProjectPackage(String path) {
     return !path.startsWith(".")
         && ArchiveMemberPaths.ancestorDirectories(path).stream()
@@ -195,7 +199,7 @@ public final class PublishedAndExpectedFileTrees {
     return release().hasName(name);
   }
 
-  /// The files of the trusted source that have this name and, but for line ends, this content.
+  /// Returns the paths of source files with the given file name and content, ignoring line endings.
   Stream<String> findSourcesByNameAndContent(String fileName, FileContentFingerprint fingerprint) {
     return sourcePathsByNameAndHash
         .computeIfAbsent(
@@ -206,8 +210,9 @@ public final class PublishedAndExpectedFileTrees {
         .limit(MAX_SAME_CONTENT_MATCHES);
   }
 
-  /// The same for those that the build code names. A commit must fetch what it compares, so there
-  /// the name is tested first.
+  /// Returns the paths of source files that a build script names and that have the given content,
+  /// ignoring line endings. For a Git commit, filters by name first to avoid downloading every
+  /// file.
   Stream<String> findReferencedSourcesByContent(FileContentFingerprint fingerprint) {
     FileTree sourceFiles = project().files();
     Predicate<String> isNamedInBuildScript =
@@ -234,7 +239,8 @@ public final class PublishedAndExpectedFileTrees {
         .collect(Collectors.groupingBy(path -> sourceFiles.fingerprint(path).normalizedSha256()));
   }
 
-  /// The file of the trusted source that belongs at a path.
+  /// Returns the path of the source file that corresponds to a published file's path, if that
+  /// source file exists.
   public Optional<String> findSourcePath(String path) {
     return (comparisonKind == FileTreeComparisonKind.SOURCE
             ? Optional.of(path)
@@ -242,14 +248,14 @@ public final class PublishedAndExpectedFileTrees {
         .filter(project().files()::hasFile);
   }
 
-  /// Gives a finding the digests by which a user can accept it.
+  /// Returns a copy of the finding with the content hashes that a user's allow entry must match.
   ///
-  /// @param publishedArchive has the finding's member, unless that is missing
+  /// @param publishedArchive the wheel or sdist that the finding is about
   public VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedArchive, String path) {
     FileTree sourceFiles = project().files();
-    // A decision holds only while the build writes the same there, or in the module that the file
-    // hides.
+    // Hash the rebuilt file, or the module that the published file shadows. A user's acceptance of
+    // the finding then expires when that build output changes.
     Optional<FileContentFingerprint> rebuiltFingerprint =
         comparisonKind != FileTreeComparisonKind.REBUILD
             ? Optional.empty()
@@ -270,7 +276,8 @@ public final class PublishedAndExpectedFileTrees {
                     .or(() -> findShadowedModule(path).map(expected::fingerprint))));
   }
 
-  /// A module of the trusted side that Python would no longer import.
+  /// Returns the path of an expected module that Python could no longer import because the file at
+  /// `path` shadows it.
   private Optional<String> findShadowedModule(String path) {
     return Stream.concat(
             findOtherFilesForModule(path)
@@ -288,7 +295,8 @@ public final class PublishedAndExpectedFileTrees {
     return published.readBytes(path).filter(predicate).isPresent();
   }
 
-  /// Tests the found and the expected content of a file that both have.
+  /// Applies `predicate` to a file's published content and expected content, in that order. Returns
+  /// false if either file is missing or too large to read.
   boolean bothContentsMatch(String path, BiPredicate<byte[], byte[]> predicate) {
     return expected.hasFile(path)
         && publishedContentMatches(
@@ -300,14 +308,16 @@ public final class PublishedAndExpectedFileTrees {
                     .isPresent());
   }
 
-  /// The other files, on either side, that Python may import as the same module.
+  /// Returns the other published or expected files that have the same Python module name as `path`,
+  /// such as `foo.so` for `foo.py`.
   Stream<String> findOtherFilesForModule(String path) {
     return ArchiveMemberPaths.toModulePath(path).stream()
         .flatMap(module -> pathsByModule.get().getOrDefault(module, Set.of()).stream())
         .filter(otherPath -> !otherPath.equals(path));
   }
 
-  /// Whether a module would hide a folder of modules, such as a namespace package.
+  /// Returns true if the module at `path` has the same name as an expected package directory. For
+  /// example, `foo.py` would shadow the namespace package `foo/`.
   boolean shadowsPackageDirectory(String path) {
     return ArchiveMemberPaths.toModulePath(path)
         .filter(module ->
@@ -339,8 +349,9 @@ public final class PublishedAndExpectedFileTrees {
     return moduleIndex;
   }
 
-  /// Names the file that the sdist has at the path of an added file. A headline must not say that
-  /// it has none.
+  /// Adds the matching sdist path, such as `src/pkg/a.py` for `pkg/a.py`, to a finding about an
+  /// unexpected wheel file. This keeps the report from wrongly saying that the sdist has no such
+  /// file.
   public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
     if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
       return finding;

@@ -15,11 +15,13 @@ import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 
-/// Finds what the modules of a package import. It reads only those that have a given word.
+/// Finds the imports in a tree of Python files. To save time, tokenizes only the files that contain
+/// a given search term.
 final class PythonImportScanner {
   private static final int MAX_SEARCHES = 20;
 
-  /// Stands for a module that could not be read, and so may import anything.
+  /// A placeholder that matches every import. Used when a module cannot be tokenized or the search
+  /// limit is reached.
   private static final String UNKNOWN_IMPORT = "?";
 
   private final FileTree files;
@@ -30,10 +32,12 @@ final class PythonImportScanner {
     this.files = files;
   }
 
-  /// Whether a module may import one of this name, or something from it.
+  /// Returns true if any scanned file may import `moduleName` or one of its members.
   ///
-  /// @param searchTerm a part of the name, or empty; the same word must come with the same
-  ///   `isIgnoredPath`
+  /// @param searchTerm a substring of `moduleName` that narrows the scan, or an empty string to
+  ///   scan all files
+  /// @param isIgnoredPath selects the files to skip. Results are cached by search term, so always
+  ///   pass the same predicate for a given term
   boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
     Set<String> nameParts =
         namePartsBySearchTerm.computeIfAbsent(
@@ -45,8 +49,8 @@ final class PythonImportScanner {
     return nameParts.contains(moduleName) || nameParts.contains(UNKNOWN_IMPORT);
   }
 
-  /// The names that other modules take from one, with `*` for all. An empty name stands for the
-  /// module itself.
+  /// Returns the names that other modules import from the module at `path`. In the result, `*`
+  /// means any name, and an empty string means that the module itself is imported.
   Set<String> findNamesImportedFrom(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     Set<String> importedNames = new HashSet<>();
@@ -94,7 +98,8 @@ final class PythonImportScanner {
     return importedNames;
   }
 
-  /// The full names that a module imports, and each attribute that it takes of the word.
+  /// Returns the dotted names that a module imports, plus every attribute access of the form
+  /// `<searchTerm>.attribute`.
   private static List<String> extractImportedNames(List<PythonToken> tokens, String searchTerm) {
     List<String> importedNames = new ArrayList<>();
     StringBuilder dottedName = new StringBuilder();

@@ -9,13 +9,15 @@ import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Machine code that a rebuild compiled.
+/// Classifies differences between a published wheel and the native binaries that a rebuild
+/// compiled.
 public final class RebuiltMachineCodeRules {
   public static final int MAX_BINARY_BYTES = 256 << 20;
 
   private RebuiltMachineCodeRules() {}
 
-  /// A wheel for every platform lacks it.
+  /// Returns true if the rebuild compiled a binary at `path`, but the published wheel is pure
+  /// Python (`none-any`) and contains no binaries.
   static boolean isOmittedFromPureWheel(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.isMissing(path) || !isCompiledByRebuild(trees, path)) {
       return false;
@@ -34,13 +36,15 @@ public final class RebuiltMachineCodeRules {
                 otherPath -> DeclaredMachineCodeRule.isMachineCode(trees.published, otherPath));
   }
 
-  /// Nothing shows in the published code that the rebuilt code lacks.
+  /// Returns true if the rebuilt binary accounts for all symbols and strings in the published
+  /// binary. This suggests, but does not prove, that only the compiler differs.
   static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
     return isCompiledElfInBothWheels(trees, path)
         && findUnexplainedSymbolsAndStrings(trees, path).isEmpty();
   }
 
-  /// Whether both are ELF files, and the rebuilt one is no copy from the source distribution.
+  /// Returns true if both wheels have an ELF file at `path`, and the rebuild compiled its file
+  /// rather than copying it from the sdist.
   public static boolean isCompiledElfInBothWheels(
       PublishedAndExpectedFileTrees trees, String path) {
     return isElf(trees.published, path) && isCompiledByRebuild(trees, path);
@@ -62,7 +66,8 @@ public final class RebuiltMachineCodeRules {
         && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
   }
 
-  /// What the published machine code has and the rebuilt one does not explain.
+  /// Describes the symbols and strings in the published binary that the rebuilt binary does not
+  /// account for.
   public static List<String> findUnexplainedSymbolsAndStrings(
       PublishedAndExpectedFileTrees trees, String path) {
     return ElfSymbolAndStringComparer.findAdditions(

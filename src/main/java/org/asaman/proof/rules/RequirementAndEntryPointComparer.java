@@ -24,13 +24,16 @@ import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// Metadata that installs exactly the requirements and entry points of the trusted side.
+/// Compares the requirements and entry points in published metadata with those of the source
+/// project or the rebuilt wheel.
 final class RequirementAndEntryPointComparer {
   private RequirementAndEntryPointComparer() {}
 
-  /// What a file has too many or too few.
+  /// The requirements or entry points that a published metadata file adds or omits, compared with
+  /// the expected metadata.
   ///
-  /// @param mayBeDynamic whether code that did not run may give what it adds
+  /// @param mayBeDynamic true if the project computes metadata at build time, so that a build might
+  ///   produce the unexpected entries
   record MetadataMismatch(
       List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
     boolean isEmpty() {
@@ -46,8 +49,9 @@ final class RequirementAndEntryPointComparer {
     return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
-  /// The digest of the lines that differ, which outlasts the version in the file. Empty for any
-  /// other file, and where installers may read more in it.
+  /// Hashes only the requirements or entry points that differ, so that the hash stays the same
+  /// across releases. Returns empty if none differ, if `path` is not a metadata file, or if
+  /// installers may parse the file differently.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
     Optional<byte[]> content =
         DistInfoAndEggInfoFileRules.metadataFileName(trees, path).isEmpty()
@@ -77,7 +81,9 @@ final class RequirementAndEntryPointComparer {
     return trees.eggInfoMetadata.get().fillDynamicFields(trees.project().metadata());
   }
 
-  /// Empty for another file, and for one that is malformed or names another release.
+  /// Compares the requirements in a published `METADATA`, `PKG-INFO` or `requires.txt` with the
+  /// expected ones. Returns empty if `path` is any other file, is malformed, or has the wrong
+  /// project name or version.
   static Optional<MetadataMismatch> compareRequirements(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
@@ -159,7 +165,8 @@ final class RequirementAndEntryPointComparer {
     if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
       return mismatch;
     }
-    // pip ignores the requirements of an extra that is not declared.
+    // Report missing `Provides-Extra` fields, because pip ignores the requirements of an undeclared
+    // extra.
     Stream<String> missingExtras =
         Stream.concat(
                 trees.eggInfoMetadata.get().pkgInfo().values("Provides-Extra").stream(),
@@ -222,7 +229,8 @@ final class RequirementAndEntryPointComparer {
       PartiallyKnownList<DeclaredRequirement> declaredRequirements) {
     ProjectName projectName = trees.release().name();
     Optional<VersionSpecifierSet> requiresPython = trees.project().metadata().requiresPython();
-    // The sdists of older backends list none.
+    // Older build backends list no requirements in an sdist's metadata, so an empty list is not a
+    // mismatch.
     boolean isSdistWithoutRequirements =
         trees.comparisonKind == FileTreeComparisonKind.SOURCE && publishedRequirements.isEmpty();
     return new MetadataMismatch(
@@ -244,7 +252,8 @@ final class RequirementAndEntryPointComparer {
     return requirements.stream().map(DeclaredRequirement::text).distinct().toList();
   }
 
-  /// Empty for another file.
+  /// Compares the published entry points with the expected ones. Returns empty if `path` is not
+  /// `entry_points.txt`.
   static Optional<MetadataMismatch> compareEntryPoints(
       PublishedAndExpectedFileTrees trees, String path) {
     if (!DistInfoAndEggInfoFileRules.metadataFileName(trees, path).equals("entry_points.txt")) {
@@ -270,7 +279,8 @@ final class RequirementAndEntryPointComparer {
         declaredEntryPoints.possibleItems().stream()
             .map(EntryPoints::maskPythonMinorVersion)
             .collect(Collectors.toSet());
-    // A target with declared extras also stands for the one without.
+    // An allowed entry point with extras, such as `pkg:main[cli]`, also satisfies a declaration of
+    // `pkg:main`.
     Set<String> presentEntryPoints =
         publishedEntryPoints.get().stream()
             .map(EntryPoints::maskPythonMinorVersion)

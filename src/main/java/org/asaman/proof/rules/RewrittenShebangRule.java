@@ -2,7 +2,8 @@ package org.asaman.proof.rules;
 
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// A script whose first line names Python as installers expect it: `#!python`.
+/// Accepts a wheel script whose only change is a shebang rewritten to `#!python`, the placeholder
+/// that installers replace with the interpreter path.
 final class RewrittenShebangRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {

@@ -15,14 +15,15 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the `pyproject.toml` and `Cargo.toml` that backends and release jobs rewrite.
+/// Accepts the known edits that build backends and release workflows make to an sdist's
+/// `pyproject.toml` and `Cargo.toml`, such as filling in the version.
 final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
   private static final Set<String> CARGO_WORKSPACE_TABLES =
       Set.of("workspace", "profile", "patch", "replace");
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
-    // maturin copies a crate's readme and licence to its manifest.
+    // maturin copies a crate's README and license into the directory of the crate's `Cargo.toml`.
     if (trees.isAdded(path)
         && ArchiveMemberPaths.isDocumentName(ArchiveMemberPaths.fileName(path))
         && !trees.isInstalled(path)
@@ -33,7 +34,7 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
           .findAny()
           .isPresent();
     }
-    // uv_build keeps the original beside the file that it rewrites.
+    // uv_build rewrites `pyproject.toml` and keeps the original as `pyproject.toml.orig`.
     String sourcePath = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
     Optional<byte[]> publishedContent = trees.published.readBytes(path);
     if (!ArchiveMemberPaths.fileName(sourcePath).matches("(pyproject|Cargo)\\.toml")
@@ -74,7 +75,8 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
               key -> isAllowedChange(key, publishedValues.get(key), committedValues.get(key)));
     }
 
-    /// Of a workspace's own crate that the build does not need, maturin keeps only the workspace.
+    /// Returns true if maturin reduced the root `Cargo.toml` to its workspace-level tables. maturin
+    /// does this when the build does not need the root crate.
     private boolean isReducedToWorkspaceTables() {
       return path.equals("Cargo.toml")
           && trees.project().usesAnyBackend("maturin")
@@ -112,7 +114,7 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
                 ArchiveMemberPaths.isDocumentName(publishedText);
             case "project.readme", "project.readme.file", "project.license.file" ->
                 isPathRebasedToSdistRoot(publishedText, committedValue);
-            // A table that is empty on one side.
+            // Allow an empty table to be added or removed.
             case "tool.maturin", "tool.poetry" ->
                 Stream.of(publishedValue, committedValue)
                     .filter(Objects::nonNull)
@@ -127,7 +129,7 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
                         .contains(ArchiveMemberPaths.normalize(publishedText));
             case "workspace.members", "workspace.default-members" ->
                 asListOrEmpty(committedValue).containsAll(asListOrEmpty(publishedValue));
-            // maturin drops the targets whose files it does not pack.
+            // maturin removes Cargo targets whose files are not included in the sdist.
             case "example", "test", "bench" ->
                 asListOrEmpty(committedValue).containsAll(asListOrEmpty(publishedValue));
             default -> false;
@@ -139,7 +141,8 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
           && VersionFromGitTagRule.tagOverridesVersion(trees.project(), committedVersion);
     }
 
-    /// Whether a path names the same place, but from the top of the sdist.
+    /// Returns true if `publishedPath` is the path from the committed manifest, rewritten to be
+    /// relative to the sdist root.
     private boolean isPathRebasedToSdistRoot(
         String publishedPath, @Nullable Object committedValue) {
       return committedValue instanceof String committedPath
@@ -152,7 +155,8 @@ final class RewrittenTomlManifestRule implements HarmlessDifferenceRule {
     return TomlTableReader.parse(path, new String(content, UTF_8)).flatten();
   }
 
-  /// No backend adds a comment.
+  /// Returns the words in a TOML file's comments. Build backends never add comments, so a new word
+  /// means that someone edited the file.
   private static Set<String> extractCommentWords(byte[] content) {
     return new String(content, UTF_8)
         .replace("\\n", " ")

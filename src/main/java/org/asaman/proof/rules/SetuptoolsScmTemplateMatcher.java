@@ -13,7 +13,7 @@ import org.asaman.proof.model.FileExecutionRisk;
 import org.asaman.proof.project.PredictedWheelContents;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// Fills in a project's template for its version file, as setuptools-scm does.
+/// Checks a version file by rendering the project's custom template the way setuptools-scm does.
 final class SetuptoolsScmTemplateMatcher {
   private static final int MAX_TEMPLATE_CHARS = 8192;
   private static final Pattern FORMAT_FIELD_PATTERN = Pattern.compile("\\{\\{|}}|\\{[^{}]*}|[{}]");
@@ -22,7 +22,8 @@ final class SetuptoolsScmTemplateMatcher {
 
   private SetuptoolsScmTemplateMatcher() {}
 
-  /// Whether a file is the trusted template for its path, with the release's version.
+  /// Returns true if the published file equals the project's setuptools-scm template, rendered with
+  /// the release version.
   static boolean matchesRenderedTemplate(PublishedAndExpectedFileTrees trees, String path) {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     Optional<String> template =
@@ -45,8 +46,8 @@ final class SetuptoolsScmTemplateMatcher {
         computeVersionTuples(version)
             .flatMap(versionTuple -> renderTemplate(template.get(), version, versionTuple).stream())
             .toList();
-    // Settings can hold a template that no build uses. So it replaces only a file that it has
-    // written.
+    // The configuration may contain a template that no build uses. So if the expected file exists,
+    // that file must match the template too.
     return renderedTexts.contains(trees.published.readText(path))
         && (trees.expected.hasFile(path)
             ? renderedTexts.contains(trees.expected.readText(path))
@@ -60,7 +61,8 @@ final class SetuptoolsScmTemplateMatcher {
         .anyMatch(text::equals);
   }
 
-  /// Older releases leave out the epoch, and the numbers of a pre-release and a post-release.
+  /// Returns the two `version_tuple` values that setuptools-scm may write for a version. Older
+  /// setuptools-scm releases omit the epoch, pre-release and post-release parts.
   private static Stream<List<String>> computeVersionTuples(String version) {
     return Stream.of(
             version,
@@ -70,7 +72,8 @@ final class SetuptoolsScmTemplateMatcher {
             VERSION_COMPONENT_PATTERN.matcher(text).results().map(MatchResult::group).toList());
   }
 
-  /// Empty if a field needs more than the version, such as the repository.
+  /// Substitutes the version into the template. Returns empty if a placeholder needs other data,
+  /// such as the Git commit.
   private static Optional<String> renderTemplate(
       String template, String version, List<String> versionTuple) {
     Map<String, String> valuesByPlaceholder =

@@ -13,8 +13,9 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 
-/// A file that the build fills in from a template of the source, such as `__config__.py.in`. No
-/// value may leave its place: a literal in Python, and a single word in data.
+/// Accepts a file that the build generates from a source template, such as `__config__.py.in`. To
+/// prevent code injection, each substituted value must be a literal in a Python file, or a single
+/// word in a data file.
 final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
   private static final int MAX_FILE_BYTES = 256 << 10;
   private static final int MAX_TEMPLATE_CANDIDATES = 5;
@@ -23,7 +24,8 @@ final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
       Pattern.compile("(?:[\\w.+/\\\\-]|\\$\\{\\w+}){0,200}");
   private static final Pattern SINGLE_LINE_PATTERN = Pattern.compile("\\P{Cc}*");
 
-  /// With one of these, a string can be a program or name one.
+  /// Python identifiers that can run or load code from a string. A template that uses one is
+  /// rejected, because a substituted string could become code.
   private static final Set<String> CODE_EXECUTION_IDENTIFIERS =
       Set.of(
           "exec",
@@ -61,7 +63,7 @@ final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
         || trees.shadowsModuleOrPackage(path)) {
       return Optional.empty();
     }
-    // The template of a module is beside it, or outside all packages.
+    // The template for a Python module must be in the module's directory, or outside every package.
     return Stream.concat(
             trees.findSourcePath(path + ".in").stream(),
             templatePaths.stream()
@@ -132,8 +134,9 @@ final class TemplateGeneratedFileRule implements HarmlessDifferenceRule {
             && !CODE_EXECUTION_IDENTIFIERS.contains(templateToken.text());
   }
 
-  /// Whether a text is the template with such a value for each placeholder. Each value ends where
-  /// the template's next text first comes.
+  /// Returns true if `text` equals the template with each placeholder replaced by a match of
+  /// `valuePattern`. Does not backtrack: a value ends at the first occurrence of the literal text
+  /// that follows its placeholder.
   private static boolean matchesTemplate(String template, String text, Pattern valuePattern) {
     String[] literalSegments = PLACEHOLDER_PATTERN.split(template, -1);
     int offset = literalSegments[0].length();

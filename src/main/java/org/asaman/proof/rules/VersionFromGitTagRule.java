@@ -12,8 +12,9 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// A release job writes the tag's version over the one in the commit. Nothing else in the file may
-/// change. [RewrittenTomlManifestRule] does the same for TOML.
+/// Accepts a file in which a release workflow replaced the committed version with the version from
+/// the Git tag, and changed nothing else. [RewrittenTomlManifestRule] handles `pyproject.toml` and
+/// `Cargo.toml`.
 public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
   private static final Pattern PLACEHOLDER_VERSION_PATTERN =
       Pattern.compile(
@@ -21,7 +22,8 @@ public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
   private static final Pattern INITIAL_VERSION_PATTERN =
       Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
 
-  /// The files in which a project states its own version, and not that of something it bundles.
+  /// Matches the files where a project usually declares its own version, such as `pkg/__init__.py`.
+  /// Deeper paths are excluded, because they may belong to vendored packages.
   private static final Pattern PROJECT_VERSION_FILE_PATTERN =
       Pattern.compile(
           "(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
@@ -34,9 +36,12 @@ public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
       Pattern.compile(
           "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
 
-  /// Whether the commit's own tag names the release, and so outweighs the version in its files. In
-  /// a subfolder the tag may be another project's, so it must have the name, or the files a
-  /// placeholder.
+  /// Returns true if the commit's release tag takes precedence over the version declared in the
+  /// committed files.
+  ///
+  /// For a project in a subdirectory, the tag could belong to a sibling project. In that case, the
+  /// tag must start with the project name, or `declaredVersion` must be a placeholder such as
+  /// `0.0.0`.
   public static boolean tagOverridesVersion(
       StaticallyAnalyzedProject project, String declaredVersion) {
     return project.files() instanceof CommitFileTree commit
@@ -95,13 +100,16 @@ public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
         });
   }
 
-  /// In a lock, the line after a dependency's version says where it comes from.
+  /// Returns true if a line in `Cargo.lock` or `uv.lock` holds the version of an external
+  /// dependency. Such a line is followed by a `source = ...` line.
   private static boolean isDependencyVersionLine(List<String> lines, int lineIndex) {
     return lineIndex + 1 < lines.size()
         && lines.get(lineIndex + 1).matches("source = (\"|\\{ (registry|git|url)).*");
   }
 
-  /// Any other `version` may be that of a protocol, so it must have held the project's version.
+  /// Returns true if the line's only change replaces the project's old version with the release
+  /// version. The old value is checked too, because a variable named `version` could hold something
+  /// else, such as a protocol version.
   private static boolean isVersionAssignmentUpdate(
       PublishedAndExpectedFileTrees trees,
       String path,
@@ -130,7 +138,11 @@ public final class VersionFromGitTagRule implements HarmlessDifferenceRule {
         && isReplaceableVersion(trees, path, oldVersion, isDunderVersion);
   }
 
-  /// @param hasUnambiguousName whether the place can mean nothing but a project's version
+  /// Returns true if `oldVersion` is the project's committed version or a placeholder, which a
+  /// release workflow may overwrite.
+  ///
+  /// @param hasUnambiguousName true if the variable or file can only hold a project version, as
+  ///   with `__version__`
   private static boolean isReplaceableVersion(
       PublishedAndExpectedFileTrees trees,
       String path,

@@ -14,22 +14,25 @@ import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// The closed list of files in `.dist-info` that may differ, and how far. What installers act on
-/// counts by its text and its order.
+/// Checks whether the `.dist-info` files of a published wheel and a rebuilt wheel are equivalent.
+/// Only a fixed set of files may differ, and fields that affect installation must match in both
+/// text and order.
 ///
-/// @param distInfoDirectory that of the built wheel
+/// @param distInfoDirectory the path of the rebuilt wheel's `.dist-info` directory
 record DistInfoEquivalenceCheck(
     String distInfoDirectory, WheelFileTree published, WheelFileTree rebuilt) {
 
-  /// A field of METADATA that only describes the package, without control characters or unusual
-  /// white space. Only a licence or a description may have several lines.
+  /// Matches a METADATA field that does not affect installation, such as `Summary`. The value must
+  /// have no control characters or unusual whitespace, and only `License` and `Description` may
+  /// span several lines.
   private static final Pattern DESCRIPTIVE_FIELD_PATTERN =
       Pattern.compile(
           "(?i:Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"
               + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?)"
               + ":[ [^\\p{Cc}\\p{Z}\\uFFFD]]*|(License|Description):[ \t\n[^\\p{Cc}\\p{Z}\\uFFFD]]*");
 
-  /// Whether a file with other bytes, or in only one wheel, changes nothing that gets installed.
+  /// Returns true if `path` is a `.dist-info` file whose difference between the two wheels does not
+  /// affect installation.
   boolean isEquivalent(String path) {
     if (!path.startsWith(distInfoDirectory)) {
       return false;
@@ -55,7 +58,8 @@ record DistInfoEquivalenceCheck(
     };
   }
 
-  /// A missing file reads as an empty one. One that cannot be read equals nothing.
+  /// Returns true if `parser` gives equal results for the file in both wheels. A missing file is
+  /// parsed as empty, and an unreadable file never matches.
   private boolean isEqualAfterParsing(
       String path, BiFunction<WheelFileTree, byte[], Optional<?>> parser) {
     Optional<?> publishedValue =
@@ -65,13 +69,14 @@ record DistInfoEquivalenceCheck(
             rebuilt.readMetadataFile(path).flatMap(bytes -> parser.apply(rebuilt, bytes)));
   }
 
-  /// For a file that no installer reads.
+  /// Returns true if the published wheel lacks the file, or the content passes `isWellFormed`. This
+  /// check is sufficient only for files that installers ignore.
   private boolean isAbsentOrWellFormed(String path, Predicate<byte[]> isWellFormed) {
     return !published.hasFile(path)
         || published.readMetadataFile(path).filter(isWellFormed).isPresent();
   }
 
-  /// All headers but the free fields.
+  /// Returns the METADATA headers in order, without purely descriptive fields such as `Summary`.
   static List<String> extractSignificantHeaders(byte[] content) {
     String headerText = new String(content, UTF_8).replace("\r\n", "\n").split("\n\n", 2)[0];
     return Stream.of(headerText.split("\n(?![ \t])"))
@@ -85,14 +90,16 @@ record DistInfoEquivalenceCheck(
         .toList();
   }
 
-  /// The lines of WHEEL that say how to install it. Installers take the tags from the file's name.
+  /// Returns the lines of a WHEEL file except `Generator`, `Tag` and `Build`. These fields do not
+  /// affect installation, because installers read the tags from the wheel's file name.
   private static List<String> extractSignificantWheelLines(byte[] content) {
     return Stream.of(FileContentClassifier.decodeLatin1(content).split("\r?\n"))
         .filter(line -> !line.matches("(Generator|Tag|Build): [ -~]*"))
         .toList();
   }
 
-  /// What RECORD lists and the wheel lacks, and the reverse. Uninstalling deletes what it lists.
+  /// Returns the paths that are in RECORD or in the wheel, but not in both. Extra RECORD entries
+  /// are dangerous, because uninstalling deletes every listed path.
   private static Optional<Set<String>> findRecordDiscrepancies(
       WheelFileTree wheel, byte[] content) {
 

@@ -11,31 +11,34 @@ import org.asaman.formats.archive.ZipTimestampCopier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Decides whether two wheels install the same: paths, bytes, executable bits and folders. A strict
-/// `match` or `repacked`, and all that is signed, rest on this package alone. It knows no backend
-/// and no rule.
+/// Checks whether two wheels install the same paths, bytes, executable bits and directories. Strict
+/// verification and signed results rely only on this Java package, so it contains no
+/// backend-specific heuristics.
 ///
-/// Only the form of the archive and the files that [DistInfoEquivalenceCheck] lists may differ. The
-/// order of the members is only form if the wheel has no [WheelInstallPathCollision].
+/// Only ZIP details, such as compression, and the metadata that [DistInfoEquivalenceCheck] allows
+/// may differ. Member order is ignored, which is safe only if the wheel has no
+/// [WheelInstallPathCollision].
 public final class WheelEquivalenceCheck {
   private WheelEquivalenceCheck() {}
 
-  /// What differs at a path.
+  /// The way in which two wheels differ at one path.
   public enum MismatchKind {
-    /// The bytes, or whether the file is there at all.
+    /// The file has different bytes, or exists in only one wheel.
     CONTENT,
     LINK,
     EXECUTABLE_BIT,
-    /// uv installs it, and Python can import it.
+    /// An empty directory exists in only one wheel. This matters because uv installs empty
+    /// directories, and Python can import them as namespace packages.
     EMPTY_FOLDER
   }
 
-  /// One thing that the two wheels install differently.
+  /// A file or directory that two wheels install differently.
   public record InstallMismatch(String path, MismatchKind kind) {}
 
-  /// Whether the archives have the same bytes, once the built one has the published timestamps.
+  /// Returns true if the two wheels are byte-identical after the published wheel's ZIP timestamps
+  /// are applied to the rebuilt wheel.
   ///
-  /// @param adjustedCopy where the built wheel with those timestamps is written
+  /// @param adjustedCopy the output path for the rebuilt wheel with the new timestamps
   public static boolean isIdenticalExceptForTimestamps(
       Path published, Path rebuilt, Path adjustedCopy) throws IOException {
     if (Files.size(rebuilt) != Files.size(published)) {
@@ -45,7 +48,8 @@ public final class WheelEquivalenceCheck {
     return Files.mismatch(adjustedCopy, published) < 0;
   }
 
-  /// Empty if the two install the same.
+  /// Returns the differences in what the two wheels install, or an empty set if the wheels are
+  /// equivalent.
   public static Set<InstallMismatch> findMismatches(
       Release release, WheelFileTree published, WheelFileTree rebuilt) {
     DistInfoEquivalenceCheck distInfoCheck =
@@ -75,7 +79,8 @@ public final class WheelEquivalenceCheck {
     return mismatches;
   }
 
-  /// Whether two texts of METADATA or PKG-INFO differ only in how they describe the package.
+  /// Returns true if two METADATA or PKG-INFO files are equal apart from descriptive content, such
+  /// as `Summary` or the README text.
   public static boolean isEquivalentMetadata(byte[] first, byte[] second) {
     return DistInfoEquivalenceCheck.extractSignificantHeaders(first)
         .equals(DistInfoEquivalenceCheck.extractSignificantHeaders(second));

@@ -8,8 +8,8 @@ import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Two members of a wheel that get installed at one path. The installer and their order in the
-/// archive decide which one stays.
+/// Two members of a wheel that install to the same path. Which file wins depends on the installer
+/// and on the order of the members in the archive.
 public record WheelInstallPathCollision(String earlierMember, String laterMember) {
   public static List<WheelInstallPathCollision> findAll(WheelFileTree wheel) {
     Map<String, String> membersByInstallPath = new HashMap<>();
@@ -26,8 +26,11 @@ public record WheelInstallPathCollision(String earlierMember, String laterMember
     return collisions;
   }
 
-  /// pip unpacks a `.data` folder of any name. Its `data` is the environment, which holds the other
-  /// places, and where `lib64` is a link to `lib`.
+  /// Returns a canonical install path for a wheel member. For example, `x.data/data/bin/tool` and
+  /// `x.data/scripts/tool` both give `scripts/tool`.
+  ///
+  /// Like pip, accepts any directory name that ends in `.data`. Treats `lib64` as `lib`, because
+  /// virtual environments link the two.
   private static String resolveInstallPath(String member) {
     String topLevelDirectory = ArchiveMemberPaths.topLevelDirectory(member);
     if (!topLevelDirectory.endsWith(WheelFileTree.DATA_DIRECTORY)) {

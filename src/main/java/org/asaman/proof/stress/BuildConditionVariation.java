@@ -15,20 +15,21 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.proof.compare.BuildDifferenceCause;
 
-/// One thing that a rebuild has otherwise than the build, and that must not change a wheel.
+/// A build condition, such as the clock or locale, that is changed in a rebuild to test whether a
+/// wheel is reproducible.
 ///
-/// The first five are not fixed by a build, and decide the verdict. The others are: they are lifted
-/// to see what a package would do without that.
+/// The conditions in [#REQUIRED_FOR_REPRODUCIBILITY] decide the result. The sandbox normally keeps
+/// the other conditions constant; varying them shows how a package would build without asaman.
 public enum BuildConditionVariation {
-  /// The clock: 400 days later, or standing still.
+  /// Moves the clock 400 days ahead, or freezes the clock at a date in 2031.
   CLOCK("+400d", "2031-07-08T09:10:11Z", BuildConditionVariation::withClock),
-  /// The number of processors that are seen.
+  /// Varies the number of CPUs that the build sees.
   CPU_COUNT(
       "1",
       "7",
       (variant, count) ->
           variant.withExecutionProperty(SandboxExecutionSettings.PROCESSORS, count)),
-  /// How many jobs build tools are told to run at once.
+  /// Varies the number of parallel jobs for tools such as make, CMake and Cargo.
   JOBS(
       "1",
       "5",
@@ -39,17 +40,18 @@ public enum BuildConditionVariation {
               .withVariable("CMAKE_BUILD_PARALLEL_LEVEL", jobs)
               .withVariable("CARGO_BUILD_JOBS", jobs)
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
-  /// What the kernel calls itself.
+  /// Changes the kernel version that `uname` reports.
   KERNEL(
       "2.6",
       "2.6",
       (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
-  /// Who starts the build: umask, folder, priority and environment outside the sandbox.
+  /// Changes the umask, working directory, priority and environment of the process that starts the
+  /// sandbox.
   CALLER(
       "other",
       "other",
       (variant, caller) -> variant.withExecutionProperty(SandboxExecutionSettings.CALLER, caller)),
-  /// The folder in which the build runs.
+  /// Varies the directory in which the build runs.
   PATH(
       "/tmp/elsewhere",
       "/tmp/and/in/yet/another-place",
@@ -58,15 +60,15 @@ public enum BuildConditionVariation {
       "/tmp/home-of-someone",
       "/tmp/homes/other",
       (variant, directory) -> variant.withVariable("HOME", directory)),
-  /// Name and number of the user and the group.
+  /// Varies the name and numeric ID of the user and group that run the build.
   USER("someone:4321", "other:98", BuildConditionVariation::withUser),
   HOSTNAME(
       "elsewhere",
       "host-2.example",
       (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.HOST_NAME, name)),
-  /// The permissions that new files do not get.
+  /// Varies the umask, which determines the permissions of new files.
   UMASK("077", "002", BuildVariant::withUmask),
-  /// The language and the encoding.
+  /// Varies the locale through `LC_ALL`, `LANG` and `LANGUAGE`.
   LOCALE(
       "C",
       "POSIX",
@@ -76,16 +78,16 @@ public enum BuildConditionVariation {
               .withVariable("LANG", "tr_TR")
               .withVariable("LANGUAGE", "tr")),
   TIMEZONE("GMT-14", "GMT+12", (variant, zone) -> variant.withVariable("TZ", zone)),
-  /// The seed of Python's hashes, which the order of sets comes from.
+  /// Varies `PYTHONHASHSEED`, which affects the iteration order of Python sets.
   HASH_SEED("4242", "1717", (variant, seed) -> variant.withVariable("PYTHONHASHSEED", seed)),
-  /// The order in which the files of the source are listed.
+  /// Varies the order of source files in directory listings.
   FILE_ORDER("reversed", "shuffled", (variant, order) -> variant.withRunnerOption("order", order)),
-  /// The times of the source's files.
+  /// Varies the modification times of the source files.
   MTIMES(
       "10000000",
       "100000000",
       (variant, seconds) -> variant.withRunnerOption("mtime_spread", Integer.parseInt(seconds))),
-  /// A terminal to write to.
+  /// Connects the build's output to a terminal, and varies `TERM`.
   TERMINAL(
       "xterm-256color",
       "vt100",
@@ -94,7 +96,7 @@ public enum BuildConditionVariation {
               .withRunnerOption("terminal", true)
               .withVariable("TERM", terminalType)
               .withVariable("COLUMNS", "99")),
-  /// Environment variables that have nothing to do with a build.
+  /// Sets environment variables that should not affect a build, such as `EDITOR`.
   ENVIRONMENT(
       "CI",
       "BUILD_NUMBER",
@@ -104,11 +106,12 @@ public enum BuildConditionVariation {
               .withVariable("EDITOR", "ed")
               .withVariable("SHLVL", "3"));
 
-  /// What decides the verdict: no build fixes it.
+  /// The conditions that can differ between normal sandboxed builds. A wheel counts as reproducible
+  /// only if varying these conditions leaves the wheel unchanged.
   public static final Set<BuildConditionVariation> REQUIRED_FOR_REPRODUCIBILITY =
       EnumSet.of(CLOCK, CPU_COUNT, JOBS, KERNEL, CALLER);
 
-  /// All that may be tried without protection; who starts the build cannot be seen in any.
+  /// Every variation, including those for conditions that the sandbox normally keeps constant.
   public static final Set<BuildConditionVariation> ALL =
       EnumSet.allOf(BuildConditionVariation.class);
 
@@ -118,10 +121,12 @@ public enum BuildConditionVariation {
   private final String firstRoundValue;
   private final String secondRoundValue;
 
-  @SuppressWarnings("ImmutableEnumChecker") // a function without state
+  @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
   private final BiFunction<BuildVariant, String, BuildVariant> applyValue;
 
-  /// @param applyValue has a build vary by one of the two values
+  /// Creates a variation with one test value for each of the two rounds of rebuilds.
+  ///
+  /// @param applyValue returns a copy of the build settings with the given test value applied
   BuildConditionVariation(
       String firstRoundValue,
       String secondRoundValue,
@@ -139,7 +144,7 @@ public enum BuildConditionVariation {
     return round == ReproducibilityCheckRound.FIRST ? firstRoundValue : secondRoundValue;
   }
 
-  /// What it shows, mostly of its own name.
+  /// Returns the cause to report if this variation changes the wheel.
   BuildDifferenceCause toDifferenceCause() {
     return switch (this) {
       case CLOCK, MTIMES -> BuildDifferenceCause.TIME;
@@ -154,10 +159,11 @@ public enum BuildConditionVariation {
         : withFrozenClock(variant, time);
   }
 
-  /// Lets the clock stand at a moment; libfaketime takes the local time of the build's zone.
+  /// Returns a copy of `variant` with the clock frozen at `isoInstant`. Converts the instant to the
+  /// build's time zone, because libfaketime expects local time.
   static BuildVariant withFrozenClock(BuildVariant variant, String isoInstant) {
     String zone = variant.variable("TZ").orElse("GMT+0");
-    // POSIX counts zones westward.
+    // POSIX `TZ` offsets are positive west of Greenwich: `GMT+12` is 12 hours behind UTC.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));
     return variant.withExecutionProperty(
         SandboxExecutionSettings.CLOCK,
@@ -175,14 +181,16 @@ public enum BuildConditionVariation {
         .withVariable("LOGNAME", name);
   }
 
-  /// The variation of a name, as in `--vary`.
+  /// Returns the variation for a value of the `--vary` option, such as `cpu-count`, or empty if the
+  /// name is unknown.
   public static Optional<BuildConditionVariation> findByName(String name) {
     return Arrays.stream(values())
         .filter(variation -> variation.toString().equals(name))
         .findFirst();
   }
 
-  /// Names and values, as reports have them: `clock=+400d, jobs=1`; `nothing` for none.
+  /// Formats variations for a report, such as `clock=+400d, jobs=1`. Returns the text `nothing` for
+  /// an empty collection.
   static String describe(
       Collection<BuildConditionVariation> variations, ReproducibilityCheckRound round) {
     return variations.isEmpty()
@@ -192,7 +200,7 @@ public enum BuildConditionVariation {
             .collect(Collectors.joining(", "));
   }
 
-  /// The name, such as `cpu-count`.
+  /// Returns the name used on the command line and in reports, such as `cpu-count`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -7,19 +7,22 @@ import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildRes
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
-/// Rebuilds one wheel with variations.
+/// Rebuilds one wheel under different conditions, such as another clock time or locale.
 ///
-/// @param usesRandomTempFileNames whether temporary files have names of their own, as without
-///   protection
+/// @param usesRandomTempFileNames true to give temporary files random names, as in a build without
+///   asaman
 record BuildConditionVariationRunner(
     VariedConditionsWheelRebuilder rebuilder,
     BuiltWheel originalWheel,
     boolean usesRandomTempFileNames) {
-  /// Where the clock stands still when it is not what is varied.
+  /// The time at which the clock is frozen while other build conditions are varied.
   private static final String FROZEN_CLOCK_TIME = "2027-02-03T04:05:06Z";
 
-  /// @param freezeClock whether the clock stands still, unless it is one of the variations
-  /// @param nonce tells rebuilds apart in which nothing else is different
+  /// Rebuilds the wheel with the given variations applied.
+  ///
+  /// @param freezeClock true to freeze the clock, unless the clock is one of the variations
+  /// @param nonce a number that keeps otherwise identical rebuilds from sharing a cached result, or
+  ///   0 for none
   RebuildResult rebuildWith(
       Collection<BuildConditionVariation> variations,
       ReproducibilityCheckRound round,
@@ -35,7 +38,8 @@ record BuildConditionVariationRunner(
         variant = variation.apply(variant, round);
       }
     }
-    // The clock comes last: how it is set depends on the time zone.
+    // Set the clock last, because its value depends on the time zone, which another variation may
+    // change.
     if (variations.contains(BuildConditionVariation.CLOCK)) {
       variant = BuildConditionVariation.CLOCK.apply(variant, round);
     } else if (freezeClock) {
@@ -44,7 +48,8 @@ record BuildConditionVariationRunner(
     return rebuilder.rebuild(originalWheel, variant);
   }
 
-  /// A rebuild with one more environment variable, which means nothing to anyone.
+  /// Rebuilds the wheel with an extra, meaningless environment variable, to detect builds that
+  /// embed their whole environment.
   RebuildResult rebuildWithDummyVariable(boolean freezeClock) throws InterruptedException {
     BuildVariant variant = createBaselineVariant().withVariable("ASAMAN_MEANS_NOTHING", "1");
     return rebuilder.rebuild(

@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.BuildDifferenceCause;
 
-/// The scripts beside a project's settings, such as setup.py: lines of them often make a wheel
-/// depend on something.
+/// Searches a project's top-level Python scripts, such as `setup.py`, for lines that may make the
+/// build non-reproducible.
 public final class BuildScriptNondeterminismScanner {
   private static final long MAX_SCRIPT_BYTES = 1L << 20;
 
-  /// What a line has that may bring an influence in.
+  /// Maps each cause of non-reproducibility to a pattern for Python code that may introduce it,
+  /// such as `getcwd` for the build path.
   private static final Map<BuildDifferenceCause, Pattern> SUSPECT_PATTERNS_BY_CAUSE =
       Map.ofEntries(
           createPatternEntry(
@@ -52,7 +53,8 @@ public final class BuildScriptNondeterminismScanner {
     return Map.entry(cause, Pattern.compile(regex));
   }
 
-  /// The lines that may be to blame, as `setup.py:12: ...`.
+  /// Returns the build script lines that may make the wheel depend on `cause`, each formatted as
+  /// `setup.py:12: <code>`.
   public static List<String> findSuspectLines(Path projectDirectory, BuildDifferenceCause cause) {
     List<String> suspectLines = new ArrayList<>();
     Pattern suspectPattern = SUSPECT_PATTERNS_BY_CAUSE.getOrDefault(cause, Pattern.compile("(?!)"));

@@ -17,14 +17,14 @@ import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildRes
 import org.asaman.proof.compare.BuildDifferenceCause;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Finds what makes a wheel come out different: the smallest sets of variations that do, and what
-/// differs with none.
+/// Finds out why a wheel is not reproducible, by searching for the smallest sets of build
+/// conditions that change the wheel.
 ///
-/// All rebuilds of a search have a clock that stands still, as far as it can be stopped; they are
-/// held against one of them, in which nothing is varied. What differs between two of those is left
-/// out of every other comparison.
+/// Each rebuild is compared with a baseline rebuild in which nothing is varied and the clock is
+/// frozen, if possible. Differences between two baseline rebuilds are reported separately, and
+/// ignored during the search.
 final class NondeterminismCauseFinder {
-  /// Times in ZIP archives count in steps of two seconds.
+  /// A delay long enough to change ZIP timestamps, which have a resolution of two seconds.
   private static final Duration DELAY_BETWEEN_BASELINE_BUILDS = Duration.ofMillis(2100);
 
   private final BuildConditionVariationRunner variationRunner;
@@ -33,13 +33,14 @@ final class NondeterminismCauseFinder {
   final RebuildResult baseline;
   private final Map<String, ArchiveDifference> baselineDifferences;
 
-  /// Members in which what is never the same cannot be told from the rest, such as machine code.
+  /// The wheel members, such as binaries, that change between identical builds and cannot be
+  /// compared line by line. The search ignores all differences in these members.
   private final Set<String> unstableMembers;
 
-  /// Rebuilds with nothing varied; once more if that gives another wheel than the build did, as
-  /// only then the time of files or chance can matter.
+  /// Runs a baseline rebuild with no conditions varied. If the result differs from `originalBuild`,
+  /// rebuilds once more to detect differences caused by randomness or file timestamps.
   ///
-  /// @param freezeClock whether the clock can stand still
+  /// @param freezeClock true to freeze the clock during rebuilds
   NondeterminismCauseFinder(
       BuildConditionVariationRunner variationRunner,
       RebuiltWheelPairComparer comparer,
@@ -69,8 +70,9 @@ final class NondeterminismCauseFinder {
             .collect(Collectors.toSet());
   }
 
-  /// What differs although nothing is varied and the clock stands still: by chance, or by the time
-  /// of files, which comes from the kernel, whose clock nothing can stop.
+  /// Returns a finding for each difference between two rebuilds under identical conditions. The
+  /// cause is either randomness or file timestamps, which the kernel sets even when the build's
+  /// clock is frozen.
   List<NondeterminismFinding> findBaselineNondeterminism() {
     return baselineDifferences.values().stream()
         .map(difference ->
@@ -89,12 +91,14 @@ final class NondeterminismCauseFinder {
             .allMatch(NondeterminismCauseFinder::containsRecentTimestamp);
   }
 
-  /// Whether a text holds a date or the seconds since 1970 of about now.
+  /// Returns true if the text contains a date or Unix timestamp within about a day of the current
+  /// time.
   private static boolean containsRecentTimestamp(String text) {
     LocalDate today = LocalDate.now(Clock.systemUTC());
     return Stream.of(today.minusDays(1), today, today.plusDays(1))
         .anyMatch(day -> {
-          // The first five of ten digits last for more than a day.
+          // Match only the first five digits of the ten-digit Unix time, which stay the same for
+          // about 28 hours.
           String unixTimePrefix = ("" + day.toEpochDay() * 86_400).substring(0, 5);
           String pattern =
               day + "|" + day.toString().replace("-", "") + "|(?<!\\d)" + unixTimePrefix + "\\d{5}";
@@ -102,8 +106,8 @@ final class NondeterminismCauseFinder {
         });
   }
 
-  /// The smallest sets of these variations that make a difference: a finding for each variation
-  /// that takes part.
+  /// Finds the minimal subsets of `variations` that change the wheel. Returns one finding for each
+  /// variation in such a subset.
   List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
       throws InterruptedException {
     List<NondeterminismFinding> findings = new ArrayList<>();
@@ -131,8 +135,9 @@ final class NondeterminismCauseFinder {
     return findNewDifferences(variationRunner.rebuildWith(variations, round, freezeClock, 0));
   }
 
-  /// What any environment variable changes, where the wheel holds the environment of its build. It
-  /// is only asked for if the number of jobs seems to matter, which variables tell.
+  /// Returns the differences caused by adding a meaningless environment variable, which reveal that
+  /// the wheel embeds its build environment. Runs only if `findings` blame the parallel job count,
+  /// because that count is also set through environment variables.
   Map<String, ArchiveDifference> findEnvironmentLeaks(List<NondeterminismFinding> findings)
       throws InterruptedException {
     return findings.stream()
@@ -157,7 +162,8 @@ final class NondeterminismCauseFinder {
     };
   }
 
-  /// Of variations that make a difference, at least one smallest set that does.
+  /// Bisects `variations`, which together change the wheel, and returns at least one minimal subset
+  /// that still changes the wheel.
   private List<Set<BuildConditionVariation>> findMinimalVariationSets(
       Collection<BuildConditionVariation> variations, ReproducibilityCheckRound round)
       throws InterruptedException {
@@ -173,7 +179,8 @@ final class NondeterminismCauseFinder {
       }
     }
     if (minimalSets.isEmpty()) {
-      // They do only together: drops every one that is not needed for it.
+      // Neither half changes the wheel by itself. Remove variations one at a time, and keep only
+      // those needed to reproduce the difference.
       Set<BuildConditionVariation> requiredVariations = new TreeSet<>(candidates);
       for (BuildConditionVariation variation : candidates) {
         requiredVariations.remove(variation);

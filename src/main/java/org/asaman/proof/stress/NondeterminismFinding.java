@@ -12,11 +12,12 @@ import org.asaman.proof.compare.BuildDifferenceCause;
 import org.asaman.proof.compare.BuildInputDifference;
 import org.asaman.proof.model.ArchiveDifference;
 
-/// Something that a wheel depends on, and what it does to the wheel.
+/// One cause of non-reproducibility, such as the time zone, and the resulting differences in the
+/// wheel.
 ///
-/// @param variations the smallest set of variations that brings the differences about
-/// @param inputDifferences those of the build that are not the record's
-/// @param differences where the wheels differ, each place once
+/// @param variations the smallest set of changed build conditions that triggers the differences
+/// @param inputDifferences the build inputs that differ from those recorded for the original build
+/// @param differences the differences between the wheels, one per location
 public record NondeterminismFinding(
     BuildDifferenceCause cause,
     Set<BuildConditionVariation> variations,
@@ -30,7 +31,7 @@ public record NondeterminismFinding(
     this(cause, variations, List.of(), List.copyOf(differences));
   }
 
-  /// The members that differ, each once.
+  /// Returns the paths of the wheel members that differ, without duplicates.
   public List<String> affectedMembers() {
     return differences.stream()
         .flatMap(difference ->
@@ -41,8 +42,8 @@ public record NondeterminismFinding(
         .toList();
   }
 
-  /// One finding for each influence, in the order of [BuildDifferenceCause]; what makes no
-  /// difference is left out.
+  /// Merges the findings into one per cause, in the declaration order of [BuildDifferenceCause].
+  /// Drops findings that have no differences.
   static List<NondeterminismFinding> mergeByCause(List<NondeterminismFinding> findings) {
     Map<BuildDifferenceCause, NondeterminismFinding> findingsByCause =
         new EnumMap<>(BuildDifferenceCause.class);

@@ -5,11 +5,12 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.model.ArchiveDifference;
 import org.asaman.proof.model.ArchiveDifference.Kind;
 
-/// Words what a wheel depends on.
+/// Formats the messages that explain why a wheel is not reproducible and how to fix the build.
 public final class NondeterminismFindingFormatter {
   private NondeterminismFindingFormatter() {}
 
-  /// The inputs that are others, or the first place that differs, and what stands there.
+  /// Describes the build inputs that differ between two builds. If the inputs are equal, describes
+  /// the first difference between the wheels instead.
   public static String formatDetail(NondeterminismFinding finding) {
     ArchiveDifference firstDifference = finding.differences().getFirst();
     String location =
@@ -29,7 +30,7 @@ public final class NondeterminismFindingFormatter {
     return label + ": " + leftText + " in one build, " + rightText + " in the other";
   }
 
-  /// What a maintainer can do about it, in one line.
+  /// Returns a one-line hint that tells the package maintainer how to fix the finding's cause.
   public static Hint formatHint(NondeterminismFinding finding) {
     boolean affectsMachineCode =
         finding.differences().stream().anyMatch(difference -> difference.kind() == Kind.ELF);

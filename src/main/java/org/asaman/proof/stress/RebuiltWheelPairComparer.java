@@ -14,15 +14,18 @@ import org.asaman.proof.compare.ArchiveComparer;
 import org.asaman.proof.model.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
-/// Holds the wheels of rebuilds against each other: as they would be handed out, or as the backend
-/// wrote them.
+/// Compares the wheels from two builds of the same package.
+///
+/// @param comparesRawWheels true to compare the wheels as the build backend wrote them, before
+///   asaman normalizes them
 record RebuiltWheelPairComparer(DiskCacheStore store, boolean comparesRawWheels) {
 
   private Digest selectDigest(RebuildResult.Wheel wheel) {
     return comparesRawWheels ? wheel.rawDigest() : wheel.digest();
   }
 
-  /// What a report says of a rebuild.
+  /// Creates the report entry for a rebuild: the varied conditions and the resulting wheel's
+  /// SHA-256.
   RebuildSummary summarizeRebuild(String variationDescription, RebuildResult result) {
     return new RebuildSummary(
         variationDescription,
@@ -36,7 +39,8 @@ record RebuiltWheelPairComparer(DiskCacheStore store, boolean comparesRawWheels)
         && selectDigest(leftWheel).equals(selectDigest(rightWheel));
   }
 
-  /// Where two rebuilds differ, by the key of the place.
+  /// Returns the differences between two rebuilds, keyed by [ArchiveDifference#locationKey].
+  /// Returns an empty map if the wheels are identical or both builds failed.
   Map<String, ArchiveDifference> findDifferences(RebuildResult left, RebuildResult right) {
     if (areIdentical(left, right)
         || (left instanceof RebuildResult.Failure && right instanceof RebuildResult.Failure)) {

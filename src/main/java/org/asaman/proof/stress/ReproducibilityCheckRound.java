@@ -1,6 +1,7 @@
 package org.asaman.proof.stress;
 
-/// A wheel is rebuilt in two rounds, and each variation has another value in each.
+/// One of the two rebuilds in a reproducibility check. Each round has its own test values for the
+/// varied conditions, such as 1 CPU and then 7 CPUs.
 enum ReproducibilityCheckRound {
   FIRST,
   SECOND

@@ -9,15 +9,17 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 
-/// Builds, and builds again.
+/// Checks whether packages are reproducible by building each one and then rebuilding it under
+/// different conditions.
 ///
-/// @param checksWithoutAsaman whether what a build fixes is lifted too
-/// @param cachePolicy whether the results of earlier rebuilds are reused
+/// @param checksWithoutAsaman true to also report what would change the wheel in a build without
+///   asaman (`--without-asaman`)
+/// @param cachePolicy whether to reuse the results of earlier rebuilds
 public record ReproducibilityCheckRunner(
     Set<BuildConditionVariation> variations, boolean checksWithoutAsaman, CachePolicy cachePolicy) {
 
-  /// Gives a verdict for each wheel. With `copyToOutputDirectory`, the wheels go into the output
-  /// folder too.
+  /// Builds and rebuilds the requested packages, and returns a reproducibility result for each
+  /// wheel.
   public List<WheelReproducibilityResult> run(
       WheelBuildService buildService,
       BuildRequest request,

@@ -8,17 +8,15 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Problem;
 
-/// What the rebuilds of one wheel came to.
+/// The result of checking whether one wheel is reproducible. `filename` and `sha256` identify the
+/// original wheel, and are empty if its build failed.
 ///
-/// `filename` and `sha256` are those of the wheel that the rebuilds are held against, empty if it
-/// could not be built.
-///
-/// @param rebuilds those that decide the verdict
-/// @param causes what the wheel depends on and must not; empty if it is reproducible
-/// @param causesWithoutAsaman what it would depend on without the protection that builds have here,
-///   if that was asked
-/// @param buildRecord what the wheel was built from
-/// @param notes what could not be varied, and why, and what is odd about the wheel: sentences
+/// @param rebuilds the rebuilds that the verdict is based on
+/// @param causes the reasons why the wheel is not reproducible, or an empty list
+/// @param causesWithoutAsaman the conditions that would change the wheel in a build without asaman,
+///   if checked
+/// @param notes messages about conditions that could not be varied, and build warnings
+/// @param buildRecord the recorded inputs of the build
 public record WheelReproducibilityResult(
     String name,
     String version,
@@ -31,7 +29,8 @@ public record WheelReproducibilityResult(
     Optional<BuildRecord> buildRecord,
     Optional<Problem> problem,
     Duration duration) {
-  /// The verdict on a package whose build failed. A bug of asaman is thrown instead.
+  /// Creates the result for a package whose build failed. If the failure was a bug in asaman,
+  /// rethrows the original exception instead.
   public static WheelReproducibilityResult fromBuildFailure(PackageBuildOutcome.Failed failure) {
     if (failure.problem() instanceof Problem.Bug bug) {
       throw bug.cause();
@@ -51,10 +50,10 @@ public record WheelReproducibilityResult(
         failure.time());
   }
 
-  /// One rebuild and what came out of it.
+  /// The conditions and outcome of one rebuild, as shown in reports.
   ///
-  /// @param variation what was varied, such as `clock=+400d, jobs=1`, or `nothing`
-  /// @param sha256 of the wheel, 64 hexadecimal digits; empty if there was none
+  /// @param variation the varied conditions, such as `clock=+400d, jobs=1`, or the text `nothing`
+  /// @param sha256 the hex SHA-256 of the rebuilt wheel, or an empty string if the build failed
   public record RebuildSummary(String variation, String sha256) {}
 
   public enum Verdict {
@@ -86,7 +85,8 @@ public record WheelReproducibilityResult(
     return filename.endsWith(".tar.gz");
   }
 
-  /// Whether a given wheel differs from rebuilds that all agree.
+  /// Returns true if two or more rebuilds are identical to each other but differ from the wheel
+  /// being checked.
   public boolean differsFromConsistentRebuilds() {
     return rebuilds.size() > 1
         && buildRecord

@@ -24,14 +24,15 @@ import org.asaman.proof.compare.BuildRecordInputComparer;
 import org.asaman.proof.model.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
-/// Proves that wheels are reproducible, or says why they are not: rebuilds each twice with all
-/// varied that must make no difference, and where it does, finds out what.
+/// Checks whether each built wheel is reproducible by rebuilding it twice under different
+/// conditions. If a rebuild differs, searches for the cause.
 ///
-/// @param checksWithoutAsaman whether what a build fixes is lifted too
-/// @param isSandboxed whether builds run in a box, which can have another clock than the machine
-/// @param expectedWheels the wheels that what is built must be equal to, by release. One equal
-///   rebuild is enough for these
-/// @param remoteBuilders where wheels are built again, instead of here with all varied
+/// @param checksWithoutAsaman true to also report what would change the wheel in a build without
+///   asaman
+/// @param isSandboxed whether builds run in a sandbox, which is required to vary most conditions
+/// @param expectedWheels existing wheels that the builds must reproduce. One matching rebuild is
+///   enough for each
+/// @param remoteBuilders the build servers to rebuild on, or an empty list to rebuild locally
 public record WheelReproducibilityVerifier(
     VariedConditionsWheelRebuilder rebuilder,
     Set<BuildConditionVariation> requestedVariations,
@@ -79,7 +80,8 @@ public record WheelReproducibilityVerifier(
     return remainingVariations;
   }
 
-  /// Puts differences down to the inputs that are others, or to something else if there are none.
+  /// Creates one finding for each build input that differs. If no input differs, attributes the
+  /// wheel differences to `fallbackCause`.
   private static List<NondeterminismFinding> attributeDifferences(
       List<BuildInputDifference> inputDifferences,
       BuildDifferenceCause fallbackCause,
@@ -94,7 +96,8 @@ public record WheelReproducibilityVerifier(
             .toList();
   }
 
-  /// The work on one wheel.
+  /// Runs the reproducibility check for one wheel, and collects the rebuilds and notes for the
+  /// result.
   private final class SingleWheelCheck {
     private final long startNanos = System.nanoTime();
     private final BuiltWheel builtWheel;
@@ -103,13 +106,16 @@ public record WheelReproducibilityVerifier(
     private final RebuiltWheelPairComparer comparer =
         new RebuiltWheelPairComparer(rebuilder.store(), false);
 
-    /// The rebuilds that decided the verdict.
+    /// The rebuilds to list in the result. Excludes the extra rebuilds that search for the cause of
+    /// a difference.
     private final List<RebuildSummary> completedRebuilds = new ArrayList<>();
 
-    /// What could not be varied, and why.
+    /// Messages for the user: build warnings, and the reasons why some conditions could not be
+    /// varied.
     private final List<String> notes = new ArrayList<>();
 
-    /// Whether the package may build with a clock that stands still.
+    /// True if rebuilds can use libfaketime to freeze the clock. Becomes false if the package fails
+    /// to build that way.
     private boolean canFreezeClock;
 
     SingleWheelCheck(BuiltWheel builtWheel, Release release) {
@@ -132,8 +138,8 @@ public record WheelReproducibilityVerifier(
           : explainMismatch(expectedWheel, fileName);
     }
 
-    /// One build proves a given wheel. But a result from the cache may be the very build that made
-    /// the wheel, so that does not count.
+    /// Confirms a build that matched the expected wheel. If the build came from the cache, rebuilds
+    /// once, because the cached build may be the one that produced the expected wheel.
     private WheelReproducibilityResult confirmExpectedWheel() throws InterruptedException {
       if (!builtWheel.isBackendResultCached()) {
         rebuilder.cacheAsUnchangedRebuild(builtWheel);
@@ -168,7 +174,8 @@ public record WheelReproducibilityVerifier(
           Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
-    /// What is built of the record's inputs is not the wheel that was given.
+    /// Returns the result for a build that did not reproduce `expectedWheel`, including the likely
+    /// causes. Rebuilds once more to show whether the rebuilds agree with each other.
     private WheelReproducibilityResult explainMismatch(
         WheelWithBuildRecord expectedWheel, String fileName) throws InterruptedException {
       RebuildResult.Wheel expectedBuild =
@@ -187,8 +194,8 @@ public record WheelReproducibilityVerifier(
           expectedBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
-    /// Holds the wheel against what other machines build of the same inputs; of several the first
-    /// one built it, if it was not remembered.
+    /// Rebuilds the wheel on each remote builder and compares the results. Skips the first of
+    /// several builders if that builder just produced the original wheel.
     private WheelReproducibilityResult checkOnRemoteBuilders() throws InterruptedException {
       List<NondeterminismFinding> causes = new ArrayList<>();
       boolean wasBuiltOnFirstRemote =
@@ -217,7 +224,8 @@ public record WheelReproducibilityVerifier(
           originalBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
-    /// Rebuilds here, with all varied that was asked for and can be.
+    /// Rebuilds the wheel locally, varying every requested condition that this machine and package
+    /// support.
     private WheelReproducibilityResult checkWithVariations() throws InterruptedException {
       if (!isSandboxed) {
         return checkWithVariations(
@@ -243,8 +251,10 @@ public record WheelReproducibilityVerifier(
           "the clock was not changed: " + fakeClockUnavailableReason.get());
     }
 
-    /// @param skippedVariationsNote what is said of variations that are asked for and are not
-    ///   possible, if some are
+    /// Rebuilds the wheel with the requested variations that are also in `supportedVariations`.
+    ///
+    /// @param skippedVariationsNote a message that explains why other variations are unsupported,
+    ///   or an empty string
     private WheelReproducibilityResult checkWithVariations(
         Set<BuildConditionVariation> supportedVariations, String skippedVariationsNote)
         throws InterruptedException {
@@ -264,7 +274,8 @@ public record WheelReproducibilityVerifier(
       return createResult(originalBuild, causes, causesWithoutAsaman);
     }
 
-    /// What the wheel depends on among these variations; nothing if it is reproducible.
+    /// Rebuilds the wheel twice with the given variations, and returns the causes of any
+    /// differences. An empty list means that the wheel is reproducible.
     List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
         throws InterruptedException {
       BuildConditionVariationRunner variationRunner =
@@ -307,7 +318,8 @@ public record WheelReproducibilityVerifier(
       findings.addAll(variationFindings);
       List<NondeterminismFinding> causes = NondeterminismFinding.mergeByCause(findings);
       if (causes.isEmpty()) {
-        // No variation matters: what is left is a clock that was not varied, or rare chance.
+        // No variation reproduces the difference, so the cause is either the real passage of time
+        // or a rare random event.
         boolean isCausedByTime =
             canFreezeClock && !comparer.areIdentical(originalBuild, causeFinder.baseline);
         causes =
@@ -320,13 +332,14 @@ public record WheelReproducibilityVerifier(
       return causes;
     }
 
-    /// What the package would depend on without the protection that builds have here: the backend's
-    /// own bytes are held against each other, and temporary files have random names.
+    /// Finds the conditions that would change the wheel in a build without asaman. To simulate such
+    /// a build, allows random temporary file names and compares the backend's output before
+    /// normalization.
     List<NondeterminismFinding> findCausesWithoutAsaman() throws InterruptedException {
       reportPhase("without protection");
+      // A build cannot observe the process that starts its sandbox.
       Set<BuildConditionVariation> variations =
-          withoutVariation(
-              BuildConditionVariation.CALLER, requestedVariations); // whom no build sees
+          withoutVariation(BuildConditionVariation.CALLER, requestedVariations);
       if (!canFreezeClock) {
         variations.remove(BuildConditionVariation.CLOCK);
       }
@@ -356,7 +369,8 @@ public record WheelReproducibilityVerifier(
           new ArrayList<>(causeFinder.findBaselineNondeterminism());
       if (findings.stream()
           .anyMatch(finding -> finding.cause() == BuildDifferenceCause.RANDOMNESS)) {
-        // What is random hides what else there is. Temporary names can be fixed.
+        // Random differences mask other causes, so search again with deterministic temporary file
+        // names.
         causeFinder =
             new NondeterminismCauseFinder(
                 new BuildConditionVariationRunner(rebuilder, builtWheel, false),
@@ -365,7 +379,8 @@ public record WheelReproducibilityVerifier(
                 canFreezeClock);
       }
       List<NondeterminismFinding> variationFindings = causeFinder.findCauses(variations);
-      // Many variations set variables: what any variable changes is none of theirs.
+      // Many variations work by setting environment variables. If even a meaningless variable
+      // causes a difference, blame the environment instead of those variations.
       Map<String, ArchiveDifference> environmentLeaks =
           causeFinder.findEnvironmentLeaks(variationFindings);
       findings.add(

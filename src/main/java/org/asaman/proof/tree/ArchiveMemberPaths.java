@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Paths inside archives. A folder ends with a slash, and the top folder is empty.
+/// Helpers for slash-separated paths inside archives. A directory path ends with a slash, and the
+/// root directory is the empty string.
 public final class ArchiveMemberPaths {
   private static final Pattern DOCUMENT_NAME_PATTERN =
       Pattern.compile(
@@ -27,12 +28,14 @@ public final class ArchiveMemberPaths {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }
 
-  /// The first folder of a path.
+  /// Returns the first directory of a path, such as `a/` for `a/b/c.py`, or an empty string for a
+  /// file in the root.
   public static String topLevelDirectory(String path) {
     return path.substring(0, path.indexOf('/') + 1);
   }
 
-  /// The folders around a file or folder, the nearest first. The last one is the top folder.
+  /// Returns the directories that contain `path`, nearest first. For `a/b/c.py`, returns `a/b/`,
+  /// `a/` and the empty string (the root).
   public static List<String> ancestorDirectories(String path) {
     List<String> ancestors = new ArrayList<>();
     for (String currentPath = path; !currentPath.isEmpty(); currentPath = ancestors.getLast()) {
@@ -42,13 +45,14 @@ public final class ArchiveMemberPaths {
     return ancestors;
   }
 
-  /// The name under which Python imports the first part of a path.
+  /// Returns the first path segment up to its first dot, such as `pkg` for both `pkg/a.py` and
+  /// `pkg.abi3.so`.
   public static String topLevelName(String path) {
     return path.split("/", 2)[0].split("\\.", 2)[0];
   }
 
-  /// The module that Python imports from a file, such as `a/b` for `a/b.py`, `a/b.abi3.so` and
-  /// `a/b/__init__.py`.
+  /// Returns the Python module that a file provides, such as `a/b` for `a/b.py`, `a/b.abi3.so` or
+  /// `a/b/__init__.py`. Returns empty if the file is not a module.
   public static Optional<String> toModulePath(String path) {
     Matcher matcher = MODULE_FILE_PATTERN.matcher(fileName(path));
     return matcher.matches()
@@ -58,8 +62,8 @@ public final class ArchiveMemberPaths {
         : Optional.empty();
   }
 
-  /// Resolves `.` and `..`, and drops outer slashes. A path that leaves the tree keeps its `..`,
-  /// and so names no file.
+  /// Resolves `.` and `..` segments, and removes leading and trailing slashes. A path that escapes
+  /// the root keeps its leading `..`, so it matches no archive member.
   public static String normalize(String path) {
     if (!path.startsWith(".")
         && !path.startsWith("/")
@@ -89,7 +93,8 @@ public final class ArchiveMemberPaths {
     return normalizedPath.isEmpty() ? "" : normalizedPath + "/";
   }
 
-  /// Whether a name is that of a licence, a readme or the like.
+  /// Returns true for the name of a standard project document, such as `LICENSE`, `README.md` or
+  /// `CHANGELOG.rst`.
   public static boolean isDocumentName(String fileName) {
     return DOCUMENT_NAME_PATTERN.matcher(fileName).matches();
   }

@@ -22,9 +22,11 @@ import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
 
-/// The files of a project's folder in a commit. Links are followed inside the repository.
+/// The files in a project's directory at one Git commit. Symlinks are followed within the
+/// repository.
 ///
-/// Content that the release has too is taken from there, so git fetches only what differs.
+/// Files that are identical in the published sdist or wheel are read from that archive, so Git
+/// fetches only the files that differ.
 public final class CommitFileTree implements FileTree {
   private static final int MAX_SYMLINK_HOPS = 16;
   private static final int MAX_FILES = 500_000;
@@ -38,7 +40,7 @@ public final class CommitFileTree implements FileTree {
   private final Set<String> pathsAddedByRootMove = new HashSet<>();
   private int visitedEntryCount;
 
-  /// The folder of the repository at which the release starts.
+  /// The repository directory that corresponds to the root of the published archive.
   private String rootDirectory;
 
   private CommitFileTree(
@@ -49,7 +51,7 @@ public final class CommitFileTree implements FileTree {
     this.publishedArchive = publishedArchive;
   }
 
-  /// Only these files of a folder.
+  /// Creates a tree that contains only the named files from `projectDirectory`.
   public static CommitFileTree ofSelectedFiles(
       GitCommitTree gitTree,
       String projectDirectory,
@@ -64,15 +66,18 @@ public final class CommitFileTree implements FileTree {
     return partialTree;
   }
 
-  /// Lists the folder, and the submodules that the release has files of.
+  /// Creates a tree of all files in the project directory. Loads a submodule only if the published
+  /// archive contains files from it.
   ///
-  /// @param projectDirectory of the project in the repository; empty for the top
+  /// @param projectDirectory the project's path in the repository, or an empty string for the
+  ///   repository root
   public CommitFileTree(
       GitCommitTree gitTree, String projectDirectory, ReleaseFilesWithGitBlobIds publishedArchive) {
     this(gitTree, publishedArchive, projectDirectory);
     addDirectory(this.projectDirectory, "", true);
     loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
-    // Backends pack the nearest licence or `.gitignore` of a folder above the project.
+    // Build backends may copy the nearest license, README or `.gitignore` from a parent directory
+    // into the sdist.
     for (String ancestorDirectory : ArchiveMemberPaths.ancestorDirectories(this.projectDirectory)) {
       for (Entry entry : gitTree.list(ArchiveMemberPaths.normalize(ancestorDirectory))) {
         String name = ArchiveMemberPaths.fileName(entry.path());
@@ -85,7 +90,9 @@ public final class CommitFileTree implements FileTree {
     }
   }
 
-  /// Adds a file or folder under another path. It may lie outside the project's folder.
+  /// Adds a file or directory from the repository to this tree at `destinationPath`.
+  ///
+  /// @param sourcePath a path relative to the project directory, which may start with `../`
   public void includeAtPath(String sourcePath, String destinationPath) {
     resolveSymlinks(projectDirectory + sourcePath)
         .filter(_ -> !sourcePath.startsWith("/"))
@@ -101,8 +108,11 @@ public final class CommitFileTree implements FileTree {
         });
   }
 
-  /// Starts the tree at a folder above the project's, and puts some of the project's files there
-  /// too.
+  /// Moves this tree's root up to an ancestor of the project directory, to match how maturin lays
+  /// out an sdist for a Cargo workspace.
+  ///
+  /// @param keepsOldPath selects the project files, such as `pyproject.toml`, that also stay at
+  ///   their current tree paths
   public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
     Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
     entriesByPath.clear();
@@ -121,42 +131,47 @@ public final class CommitFileTree implements FileTree {
     });
   }
 
-  /// Whether only [#moveRootTo] brought a file to its path.
+  /// Returns true if [#moveRootTo] added the file at `path` when it extended this tree to an
+  /// ancestor of the project directory.
   public boolean isAddedByRootMove(String path) {
     return pathsAddedByRootMove.contains(path);
   }
 
-  /// Where the tree has a path of the project's settings. That differs only after [#moveRootTo].
+  /// Converts a path from the project's build configuration to the matching path in the sdist. A
+  /// path that starts with `../` is made relative to this tree's root; any other path is only
+  /// normalized.
   public String toSdistPath(String path) {
     return ArchiveMemberPaths.normalize(path).startsWith("../")
         ? toRootRelativePath(path)
         : ArchiveMemberPaths.normalize(path);
   }
 
-  /// The path from the top of the tree to a path of the project's folder.
+  /// Converts a path relative to the project directory into a path relative to this tree's root.
   public String toRootRelativePath(String path) {
     return ArchiveMemberPaths.join(projectDirectory.substring(rootDirectory.length()), path);
   }
 
-  /// The path of a file in the repository.
+  /// Converts a path in this tree into a path relative to the repository root.
   public String toRepositoryPath(String path) {
     return hasFile(path)
         ? Objects.requireNonNull(entriesByPath.get(path)).path()
         : rootDirectory + path;
   }
 
-  /// Git's id of a file, which must exist.
+  /// Returns the Git blob ID of the file at `path`, which must exist.
   public String blobId(String path) {
     return Objects.requireNonNull(entriesByPath.get(path), path).id();
   }
 
-  /// Whether the release has a file with the same path and content.
+  /// Returns true if the published archive contains this commit's file at the same path and with
+  /// the same content.
   public boolean isPublishedUnchanged(String path) {
     return hasFile(path)
         && blobId(path).equals(publishedArchive.blobIds(gitTree.commit()).get(path));
   }
 
-  /// The text of a file at a path of the repository; empty if it is missing or too large.
+  /// Reads a UTF-8 file by its path from the repository root. Returns an empty string if the file
+  /// is missing, a symlink or too large.
   public String readRepositoryText(String repositoryPath) {
     return gitTree
         .findEntry(repositoryPath)
@@ -166,8 +181,8 @@ public final class CommitFileTree implements FileTree {
         .orElse("");
   }
 
-  /// Adds the files of these submodules, which git must fetch first. Returns whether there were
-  /// any.
+  /// Fetches the submodules that match `pathFilter` and adds their files to this tree. Returns true
+  /// if any submodule not yet loaded matched.
   public boolean loadSubmodules(Predicate<String> pathFilter) {
     List<String> submodulePaths = unloadedSubmodules.keySet().stream().filter(pathFilter).toList();
     for (String path : submodulePaths) {
@@ -215,7 +230,8 @@ public final class CommitFileTree implements FileTree {
     }
   }
 
-  /// Follows links as a file system does: `..` after a linked folder leads above its target.
+  /// Returns the Git entry at `path` after following symlinks. As in a file system, `link/..` is
+  /// the parent of the link's target.
   private Optional<Entry> resolveSymlinks(String path) {
     Deque<String> remainingSegments = new ArrayDeque<>(List.of(path.split("/")));
     String currentPath = "";
@@ -243,7 +259,8 @@ public final class CommitFileTree implements FileTree {
         .filter(text -> !text.startsWith("/"));
   }
 
-  /// The text of a link, if the commit has one at this path.
+  /// Returns the target of the symlink at `path`, or empty if there is no symlink or its target is
+  /// absolute.
   public Optional<String> findSymlinkTarget(String path) {
     return gitTree
         .findEntry(rootDirectory + path)
@@ -258,14 +275,16 @@ public final class CommitFileTree implements FileTree {
         .isPresent();
   }
 
-  /// The submodule that a path lies in, if git could not fetch it.
+  /// Returns the submodule that contains `path` if Git could not fetch that submodule, and empty
+  /// otherwise.
   public Optional<GitCommitTree.Submodule> findUnavailableSubmodule(String path) {
     return gitTree
         .findSubmodule(rootDirectory + path)
         .filter(submodule -> submodule.unavailableReason().isPresent());
   }
 
-  /// The folders above this one that have a file of this name, the nearest first.
+  /// Returns a tree for each ancestor of the project directory that contains one of `fileNames`,
+  /// nearest first.
   public List<CommitFileTree> findAncestorTreesContaining(Collection<String> fileNames) {
     return ArchiveMemberPaths.ancestorDirectories(projectDirectory).stream()
         .filter(ancestorDirectory ->
@@ -279,7 +298,8 @@ public final class CommitFileTree implements FileTree {
     return gitTree;
   }
 
-  /// Empty, or with its last slash.
+  /// Returns the project's path in the repository with a trailing slash, or an empty string for the
+  /// repository root.
   public String projectDirectory() {
     return projectDirectory;
   }
@@ -296,9 +316,9 @@ public final class CommitFileTree implements FileTree {
         .findPathByBlobId(blobId)
         .map(publishedArchive.files()::fingerprint)
         .or(() -> readBytes(path).map(FileContentFingerprint::of))
-        .orElseGet(() ->
-            new FileContentFingerprint(
-                blobId, blobId, MAX_CONTENT_BYTES + 1L, false)); // equals no file of the release
+        .orElseGet(
+            // An oversized file gets a placeholder that matches no published file.
+            () -> new FileContentFingerprint(blobId, blobId, MAX_CONTENT_BYTES + 1L, false));
   }
 
   @Override

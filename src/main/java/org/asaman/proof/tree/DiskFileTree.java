@@ -20,7 +20,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
-/// The files below a folder on disk. It lists them once, and hashes each at most once.
+/// A [FileTree] for a directory on disk. The directory is scanned once, and each file is hashed at
+/// most once.
 public final class DiskFileTree implements FileTree {
   private static final int MAX_FILES = 2_000_000;
   private static final ThreadLocal<FileContentFingerprint.Hasher> FINGERPRINT_READER =
@@ -31,12 +32,13 @@ public final class DiskFileTree implements FileTree {
   private final NavigableMap<String, FileEntry> entries = new TreeMap<>();
   private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
 
-  /// Lists links, pipes and devices too, but reads them as empty.
+  /// Scans a directory without following symlinks. Symlinks, pipes and devices are listed, but read
+  /// as empty files.
   public static DiskFileTree scanUntrusted(Path directory) {
     return new DiskFileTree(directory, false, _ -> false);
   }
 
-  /// Follows links to files, and leaves out the folders that cannot be read.
+  /// Scans a directory, following symlinks to files and skipping unreadable subdirectories.
   public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
     return new DiskFileTree(directory, true, shouldSkipDirectory);
   }
@@ -83,7 +85,7 @@ public final class DiskFileTree implements FileTree {
     return entries.navigableKeySet();
   }
 
-  /// The path must exist.
+  /// Returns the location on disk of `path`, which must exist in this tree.
   public Path toDiskPath(String path) {
     return requireEntry(path).file();
   }
@@ -92,7 +94,7 @@ public final class DiskFileTree implements FileTree {
     return hasFile(path) && requireEntry(path).isRegularFile();
   }
 
-  /// Whether a regular file with this SHA-256 is at the path.
+  /// Returns true if `path` is a regular file with the given SHA-256.
   public boolean hasHash(String path, String sha256) {
     return isRegularFile(path) && fingerprint(path).sha256().equals(sha256);
   }

@@ -7,16 +7,17 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What the bytes of a file are, whatever its name says.
+/// Classifies a file as a program, plain text or JSON by its bytes rather than its name.
 public final class FileContentClassifier {
   private FileContentClassifier() {}
 
-  /// One character for each byte, so that different bytes stay different.
+  /// Decodes each byte as one character (ISO 8859-1), so that different bytes always give different
+  /// strings.
   public static String decodeLatin1(byte[] content) {
     return new String(content, StandardCharsets.ISO_8859_1);
   }
 
-  /// The same with LF for each CRLF.
+  /// Decodes the bytes as ISO 8859-1 and replaces each CRLF with LF.
   public static String decodeLatin1WithLf(byte[] content) {
     return decodeLatin1(content).replace("\r\n", "\n");
   }
@@ -25,7 +26,8 @@ public final class FileContentClassifier {
     return startsWith(content, "\177ELF");
   }
 
-  /// Machine code, a script, or a zip file, which Python can import from.
+  /// Returns true if the content starts like an ELF binary, a `#!` script or a ZIP archive. ZIP
+  /// archives count because Python can import code from them.
   public static boolean isProgram(byte[] content) {
     return isElf(content) || startsWith(content, "#!") || startsWith(content, "PK\3\4");
   }
@@ -34,7 +36,7 @@ public final class FileContentClassifier {
     return !isProgram(content) && decodeLatin1(content).indexOf(0) < 0;
   }
 
-  /// One JSON object or array, and nothing after it.
+  /// Returns true if the content is a single JSON object or array with no trailing data.
   public static boolean isJson(byte[] content) {
     try (JsonParser parser = JsonMapper.shared().createParser(content)) {
       JsonToken firstToken = parser.nextToken();
@@ -46,7 +48,8 @@ public final class FileContentClassifier {
     }
   }
 
-  /// Whether two texts are equal but for CRLF and LF. A lone CR counts: it ends a Python comment.
+  /// Returns true if two text files are equal after CRLF is replaced with LF. A lone CR is not
+  /// ignored, because it ends a Python comment.
   public static boolean equalsIgnoringLineEndings(byte[] first, byte[] second) {
     String normalizedText = decodeLatin1WithLf(first);
     return normalizedText.indexOf(0) < 0 && normalizedText.equals(decodeLatin1WithLf(second));

@@ -14,11 +14,11 @@ import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Identifies the content of a file without holding it.
+/// The hashes and size of a file, for comparing files without keeping their content in memory.
 ///
-/// @param normalizedSha256 the SHA-256 with each CRLF read as LF; for a binary file, that of its
-///   bytes
-/// @param isText whether it has no NUL byte
+/// @param normalizedSha256 the SHA-256 after each CRLF is replaced with LF. Equals `sha256` for a
+///   binary file
+/// @param isText true if the file contains no NUL byte
 public record FileContentFingerprint(
     String sha256, String normalizedSha256, long size, boolean isText) {
   public static FileContentFingerprint of(InputStream in) throws IOException {
@@ -29,12 +29,13 @@ public record FileContentFingerprint(
     return Uncheck.get(() -> of(new ByteArrayInputStream(content)));
   }
 
-  /// Whether both are equal, or are texts that differ only in CRLF and LF.
+  /// Returns true if the two files are identical, or are text files that differ only in line
+  /// endings (CRLF or LF).
   public boolean equalsIgnoringLineEndings(FileContentFingerprint other) {
     return normalizedSha256.equals(other.normalizedSha256);
   }
 
-  /// Reads one file after another with the same buffers.
+  /// Computes file fingerprints, reusing the same buffers for each file. Not thread-safe.
   static final class Hasher {
     private static final long ONE_IN_EACH_BYTE = 0x0101010101010101L;
     private static final long CR_IN_EACH_BYTE = '\r' * ONE_IN_EACH_BYTE;
@@ -49,7 +50,8 @@ public record FileContentFingerprint(
 
     FileContentFingerprint computeFingerprint(InputStream in) throws IOException {
       rawDigest.reset();
-      MessageDigest normalizedDigest = null; // Most files have no CR, and are hashed once.
+      MessageDigest normalizedDigest =
+          null; // Created at the first CR, so most files are hashed only once.
       boolean isBinary = false;
       boolean hasPendingCr = false;
       long size = 0;
@@ -81,7 +83,8 @@ public record FileContentFingerprint(
           hash, HexFormat.of().formatHex(normalizedDigest.digest()), size, true);
     }
 
-    /// Looks at eight bytes at once. One at a time took longer than unpacking them.
+    /// Returns true if the first `bytesRead` bytes of the buffer contain a NUL or CR. Tests eight
+    /// bytes at a time, because a byte-by-byte scan is slower than decompressing the file.
     private boolean containsNulOrCr(int bytesRead) {
       int wordCount = Math.ceilDiv(bytesRead, Long.BYTES);
       Arrays.fill(buffer, bytesRead, wordCount * Long.BYTES, (byte) ' ');

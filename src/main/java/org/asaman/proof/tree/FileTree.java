@@ -11,42 +11,47 @@ import java.util.Optional;
 import java.util.SortedSet;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The files of a commit, a source distribution or a wheel. A folder ends with a slash, and the top
-/// folder is empty.
+/// A read-only view of the files in a Git commit, sdist, wheel or directory. A directory path ends
+/// with a slash, and the root directory is the empty string.
 public interface FileTree {
-  /// The largest file that is read as a whole. Larger ones are only compared by hash.
+  /// The default size limit for reading a file into memory. Larger files are compared only by hash.
   int MAX_CONTENT_BYTES = 4 << 20;
 
   int MAX_METADATA_BYTES = 16 << 20;
 
   NavigableSet<String> paths();
 
-  /// The file must exist.
+  /// Returns the hashes and size of the file at `path`, which must exist.
   FileContentFingerprint fingerprint(String path);
 
-  /// Empty if the file is missing or larger than `maxBytes` bytes. A source gives 4 MiB at most.
+  /// Reads a file, or returns empty if the file is missing or larger than `maxBytes`. Sdists and
+  /// Git commits also enforce [#MAX_CONTENT_BYTES].
   Optional<byte[]> readBytes(String path, int maxBytes);
 
-  /// A file of metadata, of at most [#MAX_METADATA_BYTES] bytes. A missing one reads as empty.
+  /// Reads a metadata file, such as `METADATA` or `RECORD`. Returns a zero-length array if the file
+  /// is missing, and an empty `Optional` if the file is too large.
   default Optional<byte[]> readMetadataFile(String path) {
     return hasFile(path) ? readBytes(path, MAX_METADATA_BYTES) : Optional.of(new byte[0]);
   }
 
-  /// Whether any installer makes the file executable. The file must exist.
+  /// Returns true if the file at `path`, which must exist, is executable. In a wheel, this means
+  /// that pip or uv would install the file as executable.
   boolean isExecutable(String path);
 
-  /// Whether the tree has a symbolic link at this path.
   boolean isSymlink(String path);
 
-  /// The folders that have an entry, and no file below them. Git has none.
+  /// Returns the directories that contain no files at any depth. A Git commit never has such
+  /// directories.
   default SortedSet<String> emptyDirectories() {
     return Collections.emptySortedSet();
   }
 
-  /// Announces that these files will be read. A commit then fetches them in one request.
+  /// Hints that the given files will be read soon, so that a Git-backed tree can fetch them in one
+  /// request.
   default void prefetch(Collection<String> paths) {}
 
-  /// The file must exist. Where a tree cannot stream, a file above 4 MiB looks empty.
+  /// Opens the file at `path`, which must exist. The default implementation returns an empty stream
+  /// for a file larger than [#MAX_CONTENT_BYTES].
   default InputStream open(String path) {
     return new ByteArrayInputStream(readBytes(path).orElse(new byte[0]));
   }
@@ -59,7 +64,8 @@ public interface FileTree {
     return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(maxBytes));
   }
 
-  /// UTF-8 with LF for each CRLF; empty if the file is missing or too large.
+  /// Reads a file as UTF-8 and replaces each CRLF with LF. Returns an empty string if the file is
+  /// missing or too large.
   default String readText(String path) {
     return readBytes(path).map(bytes -> new String(bytes, UTF_8).replace("\r\n", "\n")).orElse("");
   }
@@ -72,9 +78,10 @@ public interface FileTree {
     return !pathsUnder(directory).isEmpty();
   }
 
-  /// The paths below a folder.
+  /// Returns the paths of all files in `directory` and its subdirectories.
   default NavigableSet<String> pathsUnder(String directory) {
-    // `0` is the character after the slash.
+    // `0` follows `/` in ASCII, so the range from `dir/` to `dir0` holds exactly the paths under
+    // `dir/`.
     return directory.isEmpty()
         ? paths()
         : paths()

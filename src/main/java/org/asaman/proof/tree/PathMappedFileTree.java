@@ -8,12 +8,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Files of another tree under other paths, such as those at which they get installed.
+/// A view of another [FileTree] in which the files have different paths, such as a wheel's files at
+/// their install paths.
 ///
-/// @param originalPaths the path in `delegate` of each path
+/// @param originalPaths maps each path in this view to the file's path in `delegate`
 public record PathMappedFileTree(FileTree delegate, NavigableMap<String, String> originalPaths)
     implements FileTree {
-  /// The files of one folder, from its top.
+  /// Returns a view of the files under `directory`, with paths relative to that directory.
   public static PathMappedFileTree ofSubdirectory(FileTree delegate, String directory) {
     NavigableMap<String, String> originalPaths = new TreeMap<>();
     delegate

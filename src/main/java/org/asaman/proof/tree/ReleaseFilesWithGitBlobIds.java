@@ -21,8 +21,8 @@ import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
-/// A source distribution or a wheel, with the ids that git would give its files. The archive must
-/// stay in place.
+/// The files of an sdist or wheel, together with the blob ID that Git would assign to each file.
+/// The archive is read on demand, so it must stay on disk until this object is closed.
 public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
   private final String fileName;
   private final FileTree files;
@@ -37,7 +37,7 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
     this.closeAction = closeAction;
   }
 
-  /// Reads a wheel or a source distribution, depending on its name.
+  /// Opens the archive as a wheel if `fileName` ends in `.whl`, and as an sdist otherwise.
   ///
   /// @throws AsamanException if the archive is malformed or too large
   public static ReleaseFilesWithGitBlobIds read(
@@ -88,7 +88,7 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
     return fileName;
   }
 
-  /// A [WheelFileTree] or an [SdistFileTree].
+  /// Returns the archive's files, as either a [WheelFileTree] or an [SdistFileTree].
   public FileTree files() {
     return files;
   }
@@ -97,14 +97,15 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
     return files instanceof WheelFileTree;
   }
 
-  /// Git's id of each file, by path.
+  /// Returns the Git blob ID of each file, keyed by path.
   ///
-  /// @param sampleObjectId any id of the repository, which tells its hash
+  /// @param sampleObjectId any object ID from the repository. Its length selects SHA-1 or SHA-256
   public SortedMap<String, String> blobIds(String sampleObjectId) {
     return Collections.unmodifiableSortedMap(getOrBuildIndex(sampleObjectId).idsByPath());
   }
 
-  /// The id that git gives a text from a checkout with CRLF, which it stores with LF.
+  /// Returns the Git blob ID that a text file has after CRLF is converted to LF, as Git does when
+  /// committing on Windows. Returns empty if the file is binary or has no CRLF.
   public Optional<String> computeBlobIdWithLf(String path, String sampleObjectId) {
     FileContentFingerprint fingerprint = files.fingerprint(path);
     if (fingerprint.normalizedSha256().equals(fingerprint.sha256())) {
@@ -121,7 +122,7 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
                 new ByteArrayInputStream(normalizedContent))));
   }
 
-  /// The fields of PKG-INFO or METADATA.
+  /// Parses the headers of the sdist's `PKG-INFO` or the wheel's `METADATA`.
   public PackageMetadataHeaders parseMetadata() {
     return PackageMetadataHeaders.parse(readMetadataBytes());
   }
@@ -135,7 +136,7 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
         .orElse(new byte[0]);
   }
 
-  /// A path with this content.
+  /// Returns the path of an archive member that has the given Git blob ID, if any.
   Optional<String> findPathByBlobId(String blobId) {
     return Optional.ofNullable(getOrBuildIndex(blobId).pathsById().get(blobId));
   }

@@ -30,10 +30,10 @@ import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a source distribution, by path below its top folder. Links are followed.
+/// The files of an sdist, with paths relative to its top-level directory and with links resolved.
 ///
-/// One pass hashes every file, and keeps those that a check is likely to read. The first request
-/// for any other file copies the content to a temporary file, so the archive must stay in place.
+/// Small configuration files are cached in memory. Other files are extracted on demand, so the
+/// archive must stay on disk until this tree is closed.
 public final class SdistFileTree implements FileTree, AutoCloseable {
   private static final int MAX_TOTAL_CACHED_BYTES = 8 << 20;
   private static final int MAX_CACHED_FILE_BYTES = 512 << 10;
@@ -59,18 +59,19 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     this.store = store;
   }
 
-  /// Reads an archive in one pass.
+  /// Opens an sdist and hashes all of its files in a single pass.
   ///
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistFileTree read(String fileName, Path archive, DiskCacheStore store) {
     SdistFileTree sdist = new SdistFileTree(fileName, archive, store);
     sdist.linkTargets.putAll(sdist.forEachFile(sdist::indexFile));
     sdist.expandLinks();
-    sdist.expandLinks(); // links to links
+    sdist.expandLinks(); // The second call resolves links that point to other links.
     return sdist;
   }
 
-  /// The target of each link, as a path below the top folder.
+  /// Returns a map from each symlink or hard link to its target. Both paths are relative to the
+  /// sdist's top-level directory.
   public Map<String, String> linkTargets() {
     return Collections.unmodifiableMap(linkTargets);
   }
@@ -195,12 +196,14 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     return AsamanException.badArchive(fileName, path, message);
   }
 
-  /// Takes the content of one file.
+  /// A callback that receives the path and content of each regular file in an sdist.
   public interface FileContentConsumer {
     void accept(String path, InputStream content) throws IOException;
   }
 
-  /// Reads every regular file, and returns the target of each link.
+  /// Streams every regular file in the archive to `consumer`.
+  ///
+  /// @return a map from each symlink or hard link to its target path
   public Map<String, String> forEachFile(FileContentConsumer consumer) {
     Map<String, String> targetsByLinkPath = new TreeMap<>();
     SourceArchiveReader.readCaseSensitive(

@@ -22,15 +22,18 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// The files of an open wheel.
+/// A [FileTree] that reads files directly from a wheel archive.
 public final class WheelFileTree implements FileTree, AutoCloseable {
-  /// The wheel's own `.dist-info` folder among its [#toInstalledLayout] paths.
+  /// The path prefix that replaces `<name>-<version>.dist-info/` in the tree returned by
+  /// [#toInstalledLayout].
   public static final String DIST_INFO_DIRECTORY = ".dist-info/";
 
-  /// What is installed outside `site-packages`, such as `.data/scripts/`.
+  /// The path prefix that [#toInstalledLayout] gives to files installed outside `site-packages`, as
+  /// in `.data/scripts/tool`.
   public static final String DATA_DIRECTORY = ".data/";
 
-  /// Files are streamed, so a wheel may be larger than one that is rebuilt.
+  /// Raises the default archive size limit to 16 GiB. This is safe because wheel members are
+  /// streamed, not extracted.
   private static final ArchiveLimits ARCHIVE_LIMITS =
       new ArchiveLimits(
           16L << 30,
@@ -45,9 +48,9 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   private final Map<String, FileContentFingerprint> fingerprintCache = new HashMap<>();
   private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
 
-  /// Opens a wheel.
+  /// Opens a wheel for reading.
   ///
-  /// @param displayName what a refusal calls the wheel
+  /// @param displayName the wheel's name in error messages
   public WheelFileTree(String displayName, Path wheel) {
     archive = ZipArchive.open(displayName, wheel, ARCHIVE_LIMITS);
     archive.members().stream()
@@ -68,14 +71,15 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     return archive.isCaseSensitive();
   }
 
-  /// The file must exist.
+  /// Returns the ZIP entry for the file at `path`, which must exist.
   public ZipMember member(String path) {
     return Objects.requireNonNull(members.get(path), path);
   }
 
   @Override
   public boolean isExecutable(String path) {
-    return member(path).isExecutableForUv(); // uv asks for less than pip
+    // uv marks a file executable in every case that pip does.
+    return member(path).isExecutableForUv();
   }
 
   @Override
@@ -93,7 +97,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     return member != null && member.isSymlink();
   }
 
-  /// The first `.dist-info` folder that is named like the release, or else the usual name.
+  /// Returns the wheel's `.dist-info` directory that matches the release's name and version. If
+  /// none exists, returns the standard `<name>-<version>.dist-info/`.
   public String findDistInfoDirectory(Release release) {
     return paths().stream()
         .filter(path -> path.contains(DIST_INFO_DIRECTORY))
@@ -120,12 +125,14 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
             .equals(Optional.of(release.version()));
   }
 
-  /// The files by where they get installed: relative to `site-packages`, or below
-  /// [#DIST_INFO_DIRECTORY] or [#DATA_DIRECTORY]. Leaves out each file whose place installers or
-  /// systems disagree on.
+  /// Returns a view of the wheel's files keyed by install path, relative to `site-packages`.
+  /// Metadata appears under `.dist-info/`, and scripts, headers and data under `.data/`.
+  ///
+  /// Omits files whose install path depends on the installer or the system.
   public PathMappedFileTree toInstalledLayout(Release release) {
     String distInfoDirectory = findDistInfoDirectory(release);
-    // uv moves only the files of the folder that is spelled like `.dist-info`.
+    // uv recognizes a `.data` directory only if its `<name>-<version>` prefix exactly matches that
+    // of `.dist-info`.
     String dataDirectory =
         distInfoDirectory.substring(0, distInfoDirectory.length() - DIST_INFO_DIRECTORY.length())
             + DATA_DIRECTORY;
@@ -141,7 +148,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
         membersByInstallPath.put(path, path);
       }
     }
-    // Some systems keep `purelib` and `platlib` apart, so a package must be in one of them.
+    // Some systems install `purelib` and `platlib` into different directories, so a package must
+    // not be split between the two.
     Map<String, String> schemesByTopLevelName = new HashMap<>();
     membersByInstallPath
         .keySet()

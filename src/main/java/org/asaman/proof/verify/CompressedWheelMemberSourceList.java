@@ -15,7 +15,8 @@ import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.proof.model.WheelMemberSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The origins of a wheel's files, compressed until a report reads them. A large lock has millions.
+/// A list that records which source file each wheel member came from, and stays compressed until it
+/// is read. This saves memory, because a large lock file can cover millions of wheel members.
 final class CompressedWheelMemberSourceList extends AbstractList<WheelMemberSource> {
   private final String compressedBase64;
   private final int size;

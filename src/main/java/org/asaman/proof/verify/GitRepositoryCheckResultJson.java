@@ -9,7 +9,7 @@ import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.model.VerificationFinding;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The stored form of a [GitRepositoryCheckResult].
+/// The JSON representation of a [GitRepositoryCheckResult].
 public record GitRepositoryCheckResultJson(
     GitRepositoryCheckResult.Status result,
     String summary,
@@ -59,7 +59,8 @@ public record GitRepositoryCheckResultJson(
         compared);
   }
 
-  /// As much as the policy needs: all but the lines of the files.
+  /// Serializes the result to JSON without the line diffs of its findings. The diffs are not needed
+  /// to decide whether a release passes.
   public static String serializeWithoutDiffs(GitRepositoryCheckResult checkResult) {
     List<VerificationFinding> findingsWithoutDiffs =
         checkResult.findings().stream()

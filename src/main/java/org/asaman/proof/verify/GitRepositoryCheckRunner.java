@@ -43,20 +43,26 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Chooses the file that stands for a release, and compares it with its commit: once file by file,
-/// and for each wheel by a build.
+/// Compares a release's sdist, or its wheel if there is no sdist, with the release's Git commit.
+/// First compares the files directly; then, if builds are enabled, builds the commit and compares
+/// the resulting wheel.
 final class GitRepositoryCheckRunner {
   private final PublishedDistributionFetcher fetcher;
   private final GitRepositoryCheck repositoryCheck;
   private final ProjectConfig config;
 
-  /// Empty if the run builds nothing.
+  /// One rebuilder per Python interpreter, or an empty list if this run does not build, as with
+  /// `--quick`.
   private final List<PublishedWheelRebuilder> rebuilders;
 
   private final Map<GitRepositoryCheckResult.ComparedFile, CommitComparison> comparisonCache =
       new ConcurrentHashMap<>();
 
-  /// What is left to check of one commit.
+  /// The per-wheel checks that run after a release's files have been compared with its Git commit.
+  ///
+  /// @param strayFileDetector detects whether a wheel installs sdist files that are not in the
+  ///   commit
+  /// @param buildComparer builds a wheel from the commit for comparison; empty if no build will run
   private record FollowUpChecks(
       StraySdistFileInWheelDetector strayFileDetector,
       Optional<CommitAndReleaseWheelComparer> buildComparer) {}
@@ -88,7 +94,8 @@ final class GitRepositoryCheckRunner {
             : session.rebuilders();
   }
 
-  /// Compares the source distribution that the wheel must come from, or else the wheel.
+  /// Compares the wheel's sdist with the release's Git commit. If the release has no sdist,
+  /// compares the wheel itself.
   GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult result)
       throws InterruptedException {
     try {
@@ -119,7 +126,8 @@ final class GitRepositoryCheckRunner {
     }
   }
 
-  /// The commit of a wheel's release as a source, if nothing casts doubt on that commit.
+  /// Returns the Git commit of the wheel's release as a buildable source. Returns empty if builds
+  /// are disabled, or if there was a problem identifying or reading the commit.
   Optional<SourcePackage> findCommitSource(WheelToVerify wheel) throws InterruptedException {
     try {
       CommitComparison comparison =
@@ -130,11 +138,12 @@ final class GitRepositoryCheckRunner {
           .filter(_ -> comparison.repositoryResult().problems().isEmpty())
           .map(buildComparer -> buildComparer.commitSource().get());
     } catch (RuntimeException | StackOverflowError _) {
-      return Optional.empty(); // the comparison with the commit reports it
+      return Optional.empty(); // `checkWheel` reports this error.
     }
   }
 
-  /// The worst outcome of the source distributions that the hashes permit.
+  /// Compares each sdist that the dependency's locked hashes allow with its Git commit, and returns
+  /// the most severe result.
   GitRepositoryCheckResult checkSdists(DependencyToVerify dependency) throws InterruptedException {
     Release release = dependency.release();
     List<Hash> hashes = dependency.hashes();

@@ -23,13 +23,14 @@ import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.VerificationCoverage;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Remembers which wheels a dependency stands for. The index is asked again each day, since it may
-/// have withdrawn a file, and only whether its page has changed.
+/// Caches the list of installable wheels that the package index offers for each dependency.
 ///
-/// Without hashes or without an sdist, a new upload changes the answer. So that holds only for
-/// minutes.
+/// An entry whose wheels are pinned by hash and have an sdist is revalidated daily, in case a file
+/// was removed. Any other entry expires after ten minutes, because a new upload could change the
+/// list.
 final class InstallableWheelListCache {
-  /// The public index lets installers keep its pages this long.
+  /// How long to cache the wheel list of a dependency without pinned hashes or without an sdist.
+  /// Matches the HTTP cache lifetime of PyPI's project pages.
   private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
 
   private final DiskCacheStore store;
@@ -37,10 +38,15 @@ final class InstallableWheelListCache {
   private final InstallableWheelFinder wheelFinder;
   private final String settingsCacheKey;
 
-  /// The day of the last answer, for each package that the index did not answer for today.
+  /// The releases for which an expired cache entry was used because the index was unreachable. Each
+  /// value is the entry's date, as an epoch day.
   private final Map<String, Long> staleEpochDayByRelease = new ConcurrentSkipListMap<>();
 
-  /// @param validators the headers that ask whether the page has changed
+  /// The cached wheel list for one dependency.
+  ///
+  /// @param second when the index last confirmed the list, in Unix seconds
+  /// @param validators the conditional request headers, such as `If-None-Match`, for revalidating
+  ///   the index page
   private record CacheEntry(
       long second, Map<String, String> validators, InstallableWheelFinder.WheelSelection selected) {
     long epochDay() {
@@ -131,12 +137,14 @@ final class InstallableWheelListCache {
     return selection;
   }
 
-  /// A release that was withdrawn must not pass again when the index is down.
+  /// Clears a cache entry, so that a release removed from the index cannot pass from the cache
+  /// during a later outage.
   private void invalidate(Digest key) {
     store.putValue(key, new byte[0]);
   }
 
-  /// Says how old the answers are that the index could not confirm.
+  /// Returns a warning if expired cache entries were used because the index was unreachable. The
+  /// warning gives the age of the oldest entry.
   Optional<ProgressEvent> createStaleCacheWarning() {
     return staleEpochDayByRelease.values().stream()
         .min(Comparator.naturalOrder())

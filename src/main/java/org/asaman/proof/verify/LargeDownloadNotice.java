@@ -11,7 +11,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 
-/// Says how much a run will download, if that is much.
+/// Creates a notice for the user when verification is about to download at least 100 MB or 200
+/// files.
 final class LargeDownloadNotice {
   private static final long BYTES_PER_MEGABYTE = 1_000_000;
   private static final long NOTICE_THRESHOLD_BYTES = 100 * BYTES_PER_MEGABYTE;
@@ -61,7 +62,7 @@ final class LargeDownloadNotice {
           Stream.of(files.sdist()),
           files.wheel().filter(_ -> wheel instanceof WheelToVerify.Published).stream());
     } catch (AsamanException _) {
-      return Stream.empty(); // the check reports it
+      return Stream.empty(); // The error is reported later, when the wheel is verified.
     }
   }
 }

@@ -1,8 +1,10 @@
 package org.asaman.proof.verify;
 
-/// When `asaman verify` rebuilds a wheel here.
+/// Controls when `asaman verify` rebuilds a wheel locally instead of relying on signed results from
+/// trusted builders.
 public enum LocalRebuildPolicy {
-  /// Where too few trusted builders agree on it.
+  /// Rebuilds a wheel locally only if too few trusted builders have signed matching results for
+  /// that wheel.
   MISSING,
   ALWAYS,
   NEVER

@@ -21,11 +21,14 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// A published wheel of a synced project. The application's lock says which wheel and which sdist
-/// count.
+/// Plans the verification of a published wheel that `asaman sync` downloaded instead of building.
+/// The project's lock file determines which wheel and sdist are acceptable.
 record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
 
-  /// @param checksRepository whether a wheel without an sdist is compared with its repository
+  /// Checks the wheel against the lock file's hashes, and returns a plan for the remaining
+  /// verification.
+  ///
+  /// @param checksRepository true to compare a wheel that has no sdist with its Git repository
   ReleaseVerificationPlan createPlan(InstallableWheelFinder wheelFinder, boolean checksRepository) {
     RequirementLine requirement = wheel.line();
     List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());
@@ -85,7 +88,8 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
       return createRejectionPlan("is not a wheel of your index");
     }
     Optional<String> sdistSha256 = indexWheel.get().source();
-    // A hash without a name may be that of an sdist which the index has dropped.
+    // A locked hash that matches no file on the index may belong to an sdist that was removed from
+    // the index.
     boolean isLockedSdistMissing =
         sdistSha256.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
             && selection.missing().stream()

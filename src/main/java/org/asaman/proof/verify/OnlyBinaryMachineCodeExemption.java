@@ -21,13 +21,11 @@ import org.asaman.proof.rules.NeverLoadedFileDetector;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// The machine code in a published wheel that the settings of a synced project name.
+/// Exempts native binaries from verification in a published wheel that the user selected with
+/// `only-binary`. The user chose not to compile the package, and so trusts its binaries. The
+/// wheel's Python code must still match the sdist.
 ///
-/// The user chose that wheel to avoid compiling it, and so trusts its machine code. Its Python code
-/// must still be that of its sdist.
-///
-/// @param binaryPaths the extension modules, programs and bundled libraries, by their paths in the
-///   wheel
+/// @param binaryPaths the wheel's extension modules, executables and bundled libraries
 record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPaths) {
   private static final Set<FindingType> ADDED_FILE_FINDING_TYPES =
       Set.of(
@@ -37,12 +35,13 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
   private static final Pattern NATIVE_LIBRARY_PATTERN =
       Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
 
-  /// The modules that the `.pth` files of virtualenv, uv and setuptools import at every start.
+  /// Matches the modules that the `.pth` files of virtualenv, uv and setuptools import whenever
+  /// Python starts.
   private static final Pattern STARTUP_MODULE_PATTERN =
       Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
 
-  /// Returns empty for a wheel whose rebuild needs no compiler, and for one that only asaman's lock
-  /// chooses.
+  /// Creates the exemption for a wheel. Returns empty if the wheel has no native binaries, or if
+  /// the user's own `only-binary` setting does not name the package.
   static Optional<OnlyBinaryMachineCodeExemption> forWheel(
       SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
     if (!wheel.isNamedInSettings()
@@ -58,11 +57,13 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
           ? Optional.empty()
           : Optional.of(new OnlyBinaryMachineCodeExemption(wheel.name().name(), binaryPaths));
     } catch (AsamanException _) {
-      return Optional.empty(); // The comparison reports a damaged wheel.
+      // A corrupt wheel is reported later, when it is compared with its sdist.
+      return Optional.empty();
     }
   }
 
-  /// Turns the findings that only a compilation could explain into notes.
+  /// Returns a copy of the result in which findings about compiler output, such as extension
+  /// modules, are only informational.
   WheelVerificationResult downgradeBuildOutputFindings(WheelVerificationResult result) {
     if (!(result.wheelComparison() instanceof QuickCheckResult quickCheck)) {
       return result;
@@ -92,8 +93,9 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
         .withQuickCheck(Optional.of(updatedQuickCheck));
   }
 
-  /// Whether a file is machine code, or data that a compilation writes beside it, such as a header
-  /// of Cython. It must not replace a script, or lie in the folder of another project's package.
+  /// Returns true if the finding is about a native binary or a by-product of compilation, such as a
+  /// Cython-generated header. Returns false if the file replaces a script or is inside another
+  /// project's package.
   private boolean isBuildOutput(VerificationFinding finding, Set<String> packageDirectories) {
     String path = finding.path();
     boolean isAdded = ADDED_FILE_FINDING_TYPES.contains(finding.type());
@@ -103,7 +105,8 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
     }
     boolean isInPackage = packageDirectories.contains(findPackageDirectory(path));
     if (binaryPaths.contains(path)) {
-      // auditwheel and strip change a library that the sdist already contains.
+      // Allow changed libraries too, because auditwheel and strip modify prebuilt libraries that
+      // come from the sdist.
       return (isAdded || NATIVE_LIBRARY_PATTERN.matcher(path).matches())
           && (isInPackage || isProjectBinaryOutsidePackages(path, packageDirectories));
     }
@@ -112,8 +115,9 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
         && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
   }
 
-  /// Whether a file outside the wheel's packages belongs to its project: a bundled library, a
-  /// program or module with the project's name, or a private module such as `_cffi_backend`.
+  /// Returns true if a binary outside the wheel's packages still belongs to the project. Accepts
+  /// bundled libraries, programs or modules named after the project, and private modules such as
+  /// `_cffi_backend`.
   private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
     String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
@@ -126,7 +130,8 @@ record OnlyBinaryMachineCodeExemption(ProjectName project, Set<String> binaryPat
         && !STARTUP_MODULE_PATTERN.matcher(name).matches();
   }
 
-  /// Returns the folder of the top-level package that contains this file, or an empty string.
+  /// Returns the directory of the top-level package that contains `path`, or an empty string if
+  /// there is none.
   private static String findPackageDirectory(String path) {
     Matcher matcher = PACKAGE_DIRECTORY_PATTERN.matcher(path);
     return matcher.lookingAt() ? matcher.group() : "";

@@ -16,8 +16,8 @@ import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 import org.asaman.proof.verify.WheelVerificationPipeline.CheckMode;
 
-/// Chooses how deeply `verify wheels` checks each published wheel that `only-binary` takes, and
-/// completes its result.
+/// Decides whether `asaman verify wheels` rebuilds each wheel selected by `only-binary`, or only
+/// compares the wheel's files with its sdist.
 final class OnlyBinaryWheelCheckSelector {
   private final Set<String> packageNames = new HashSet<>();
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
@@ -51,15 +51,17 @@ final class OnlyBinaryWheelCheckSelector {
         : CheckMode.REBUILD;
   }
 
-  /// Turns the findings in a wheel's machine code into notes, if this run does not compile it.
+  /// Makes the findings about a wheel's native binaries informational, if the wheel has an
+  /// [OnlyBinaryMachineCodeExemption].
   WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
     return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
         .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
         .orElse(quickCheckResult);
   }
 
-  /// Marks the result of a published wheel, so that the summary counts it apart, and evidence finds
-  /// its sdist.
+  /// If the result is for an `only-binary` package, records that the wheel was downloaded and which
+  /// sdist it belongs to. The summary counts such wheels separately, and attestations name the
+  /// sdist.
   WheelVerificationResult markIfPublished(
       WheelVerificationResult result,
       List<ReleaseVerificationPlan> plans,

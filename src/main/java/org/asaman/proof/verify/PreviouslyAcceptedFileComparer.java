@@ -24,7 +24,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Shows a file that changed since it was accepted as its difference from the accepted one.
+/// Diffs a flagged file against the version that the user accepted earlier, so that the user needs
+/// to review only the new changes.
 record PreviouslyAcceptedFileComparer(
     PublishedDistributionFetcher fetcher, VerificationPolicy policy) {
   private static final int MAX_COMPARED_FILES = 50;
@@ -81,14 +82,15 @@ record PreviouslyAcceptedFileComparer(
             .toList());
   }
 
-  /// Empty if either text is unavailable. The finding then stays unchanged.
+  /// Returns a copy of the finding that shows the changes from `acceptedFile` to `currentFile`.
+  /// Returns empty if either file is unavailable or no useful diff exists.
   private static Optional<VerificationFinding> diffAgainstAcceptedFile(
       VerificationFinding finding,
       AcceptedFinding.File currentFile,
       AcceptedFinding.File acceptedFile,
       Supplier<Optional<FileTree>> currentArchive,
       Supplier<Optional<FileTree>> acceptedArchive) {
-    // Where the source changed too, the difference from it says more.
+    // If the source file has changed too, the existing diff against the source is more useful.
     if (!currentFile.source().equals(acceptedFile.source())
         || finding.type() == FindingType.BUNDLED_LIBRARY
         || finding.type() == FindingType.NOT_CHECKED) {

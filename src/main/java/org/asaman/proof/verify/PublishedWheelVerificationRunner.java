@@ -36,7 +36,8 @@ import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Verifies the published wheels of one run: selects them, then checks each release.
+/// Selects and verifies the published wheels for the dependencies, wheel files and virtual
+/// environments given to `asaman verify`.
 final class PublishedWheelVerificationRunner {
   private static final int MAX_CONCURRENT_COMPARISONS = 2;
 
@@ -82,7 +83,10 @@ final class PublishedWheelVerificationRunner {
                 .toString());
   }
 
-  /// @param findBaseInterpreter finds the Python that an environment runs on
+  /// Verifies all targets and returns one result per wheel.
+  ///
+  /// @param findBaseInterpreter returns the Python installation that a virtual environment was
+  ///   created from
   List<WheelVerificationResult> run(
       Function<VirtualEnvironment, VenvBaseInterpreter> findBaseInterpreter)
       throws InterruptedException {
@@ -93,7 +97,8 @@ final class PublishedWheelVerificationRunner {
                 .mapToInt(venv -> venv.releasesFromIndex().size())
                 .sum();
     listener.onEvent(new ProgressEvent.WorkPlanned(releaseCount));
-    // The comparison with the repository also reads earlier releases.
+    // Restrict index pages to the releases being verified. Skip this with `--repository`, which
+    // also needs earlier releases.
     if (options.isQuickCheck() && pipeline.repositoryCheckRunner().isEmpty()) {
       fetcher
           .index()
@@ -183,7 +188,8 @@ final class PublishedWheelVerificationRunner {
     return targets.baselineDiff().flatMap(diff -> diff.findReplacedDependency(release));
   }
 
-  /// Adds what each wheel of an update can do that the release before could not.
+  /// Adds findings for risky capabilities that an upgraded package has and its previous version
+  /// lacked. Does nothing unless `--since` was given.
   private List<WheelVerificationResult> addNewCapabilityFindings(
       List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
       throws InterruptedException {
@@ -223,7 +229,8 @@ final class PublishedWheelVerificationRunner {
         });
   }
 
-  /// Complete once [#run] has returned.
+  /// Returns a summary of what was verified and what was skipped. Call this only after [#run] has
+  /// returned.
   VerificationCoverage computeCoverage(
       List<InterpreterFilteredRequirements> inputs, List<WheelVerificationResult> results) {
     return new SkippedRequirementCollector(inputs, python, fetcher, listener)
@@ -241,7 +248,8 @@ final class PublishedWheelVerificationRunner {
         : WheelVerificationPipeline.CheckMode.REBUILD;
   }
 
-  /// Does not call a package of an environment good before its files are compared.
+  /// Wraps a listener so that a passing wheel is labeled only `read` or `rebuilt`. A package in a
+  /// virtual environment is not verified until its installed files have been compared too.
   private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
     return event ->
         delegate.onEvent(
@@ -254,7 +262,8 @@ final class PublishedWheelVerificationRunner {
                 : event);
   }
 
-  /// The one that wheels are installed for: that of the virtual environment, if one is named.
+  /// Returns the interpreter to select wheels for: one with the Python version of `environments`,
+  /// or the session's first interpreter if the list is empty.
   static PythonInterpreter selectTargetInterpreter(
       WheelBuildService.RebuildSession session, List<VirtualEnvironment> environments) {
     List<PythonInterpreter> interpreters =

@@ -9,7 +9,8 @@ import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.QuickCheckResult;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Remembers comparisons without a build. They depend only on the two files and the rules.
+/// Caches the results of `--quick` comparisons between a wheel and its sdist. A result depends only
+/// on the two files and the version of asaman's comparison rules.
 record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) {
   private record CacheEntry(
       List<VerificationFindingJson> findings,
@@ -35,7 +36,7 @@ record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) {
         .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
   }
 
-  /// Returns the same outcome in less memory
+  /// Caches the result, and returns an equivalent copy that is compressed to use less memory.
   QuickCheckResult put(WheelToVerify.Published wheel, QuickCheckResult result) {
     CacheEntry entry =
         new CacheEntry(

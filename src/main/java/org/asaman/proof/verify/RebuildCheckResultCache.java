@@ -13,10 +13,14 @@ import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Remembers the results of rebuilds, by the wheel, its source, the rules and the conditions.
+/// Caches the results of rebuilding published wheels, keyed by the wheel, its sdist, the version of
+/// the comparison rules and the build settings.
 ///
-/// @param baseSettingsKey those of the conditions that a run without builds knows too
-/// @param toolchainFingerprint what else may decide a result that is not good
+/// @param buildSettingsKey identifies all settings that affect a rebuild
+/// @param baseSettingsKey identifies only the settings that a `--quick` run also knows, such as the
+///   index URLs
+/// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
+///   they change
 record RebuildCheckResultCache(
     DiskCacheStore store,
     String buildSettingsKey,
@@ -32,7 +36,7 @@ record RebuildCheckResultCache(
   }
 
   void put(WheelToVerify wheel, WheelVerificationResult result) {
-    // A damaged download says nothing about the file with that hash.
+    // Do not cache network failures or corrupt downloads, which say nothing about the real wheel.
     if (!result.hasCause(MismatchOrFailureCause.NO_ANSWER)
         && !(wheel instanceof WheelToVerify.Published && result.isAltered())) {
       putLatest(wheel, result);
@@ -47,7 +51,8 @@ record RebuildCheckResultCache(
     }
   }
 
-  /// The last rebuild that could be compared, whatever Pythons and compilers it had.
+  /// Returns the wheel's most recent conclusive rebuild result, regardless of which interpreters
+  /// and compilers were used.
   Optional<WheelVerificationResult> findLatest(WheelToVerify wheel) {
     return latestResultKey(wheel)
         .flatMap(store::findText)
@@ -90,7 +95,8 @@ record RebuildCheckResultCache(
     };
   }
 
-  /// A good result stays. Any other is checked again the next day, or when the compilers change.
+  /// Creates the cache key for a result. The key of a failing result includes today's date and the
+  /// compilers, so the wheel is rechecked when either changes.
   private Digest createCacheKey(String wheelKey, boolean isPassing) {
     return Digest.ofLines(
         "rebuild by rules " + FindingType.RULES_VERSION,

@@ -26,7 +26,8 @@ import org.asaman.proof.model.WheelPublicationInfo;
 import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// Gets the result of a rebuild: from trusted builders, from the cache, or by building.
+/// Obtains a wheel's rebuild result from trusted builders' attestations, from the local cache, or
+/// by rebuilding the wheel.
 record RebuildCheckResultProvider(
     PublishedWheelRebuildVerifier rebuildVerifier,
     RebuildCheckResultCache cache,
@@ -84,7 +85,11 @@ record RebuildCheckResultProvider(
         new ConcurrentHashMap<>());
   }
 
-  /// @param quickCheck the comparison without a build, which shortens the search
+  /// Returns the wheel's rebuild result, and rebuilds locally if the [LocalRebuildPolicy] requires
+  /// it.
+  ///
+  /// @param quickCheck the result of comparing the wheel's files with the sdist, which helps to
+  ///   avoid needless build attempts
   WheelVerificationResult check(
       WheelToVerify wheel,
       PerReleaseRebuildCache releaseCache,
@@ -108,13 +113,16 @@ record RebuildCheckResultProvider(
         : rebuildUnlessCached(wheel, releaseCache, quickCheck).withVotesIncludingLocal(votes.get());
   }
 
-  /// Whether the result comes from a search for a recipe on this machine.
+  /// Returns true if this machine must search for build settings that reproduce the wheel. Returns
+  /// false if a recipe file supplies the settings, or if trusted builders' results replace the
+  /// local rebuild.
   boolean needsLocalRecipeSearch(WheelToVerify wheel) {
     return !(wheel instanceof WheelToVerify.ByRecipe)
         && collectVotes(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }
 
-  /// What enough trusted builders signed, or the difference that one found.
+  /// Returns the result that enough trusted builders agree on. Without such agreement, returns a
+  /// failing result if any builder's rebuild differed, and empty otherwise.
   Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
     return collectVotes(wheel)
         .flatMap(votes ->
@@ -126,7 +134,8 @@ record RebuildCheckResultProvider(
                         : findReportedDifference(votes).map(result::withWheelComparison)));
   }
 
-  /// What an earlier run on this machine found, unless builders have settled it.
+  /// Returns the cached result of an earlier local rebuild. Returns empty if none is cached, or if
+  /// enough trusted builders already agree on a result.
   Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
     return cache
         .findLatest(wheel)
@@ -140,7 +149,8 @@ record RebuildCheckResultProvider(
         .map(result -> collectVotes(wheel).map(result::withVotesIncludingLocal).orElse(result));
   }
 
-  /// A difference that one trusted builder found outweighs a comparison without a build.
+  /// Returns a failing result if any trusted builder's rebuild differed from the wheel. One such
+  /// report overrides a passing `--quick` check.
   private static Optional<WheelToSdistStageResult> findReportedDifference(
       TrustedBuilderVotes votes) {
     return votes.votes().stream()

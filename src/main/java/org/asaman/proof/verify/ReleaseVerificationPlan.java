@@ -22,7 +22,12 @@ import org.asaman.proof.model.VerificationCoverage;
 import org.asaman.proof.model.VerificationErrorClassification;
 import org.asaman.proof.model.WheelVerificationResult;
 
-/// The work for one dependency: wheels that share their builds, and results that need no check.
+/// The verification work for one release of a dependency.
+///
+/// @param wheels the wheels to check, which can share rebuilds
+/// @param rebuildRequest the rebuild to run for a wheel that asaman built, if any
+/// @param knownResults results that need no further checks, such as for a file missing from the
+///   index
 record ReleaseVerificationPlan(
     DependencyToVerify dependency,
     List<WheelToVerify> wheels,
@@ -90,7 +95,8 @@ record ReleaseVerificationPlan(
     return dependency.release();
   }
 
-  /// A source distribution needs no result of its own beside a wheel that is missing too.
+  /// Returns the locked files to report as missing from the index. Omits a missing sdist if a wheel
+  /// is missing too, to avoid a redundant error.
   private static Stream<UnavailableDistributionFile> selectMissingFilesToReport(
       InstallableWheelFinder.WheelSelection selection) {
     boolean lacksWheel =
@@ -99,7 +105,8 @@ record ReleaseVerificationPlan(
         .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
   }
 
-  /// Leaves out the wheels that an earlier state of the dependency had too.
+  /// Returns a copy of this plan without the wheels that were already locked at the `--since`
+  /// revision.
   ReleaseVerificationPlan withoutUnchangedWheels(Optional<BaselineLockFileDiff> baselineDiff) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
     List<VerificationCoverage.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
@@ -127,7 +134,8 @@ record ReleaseVerificationPlan(
     return wheels.isEmpty() && knownResults.isEmpty();
   }
 
-  /// Adds where the release is listed, and whether the wheel is yanked.
+  /// Returns a copy of the result with the dependency's position in the lock file and, if the wheel
+  /// was yanked, the reason.
   WheelVerificationResult addLocationAndYankReason(WheelVerificationResult result) {
     Optional<String> yankReason =
         Optional.ofNullable(yankReasonsByFileName.get(result.artifact().filename()));

@@ -9,13 +9,15 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.WheelToVerify;
 
-/// Starts the releases that take longest first, so that none of them runs alone at the end.
+/// Verifies releases in parallel, starting with those expected to take longest, so that one slow
+/// build does not delay the end of the run.
 final class SlowestReleaseFirstScheduler {
   private SlowestReleaseFirstScheduler() {}
 
   private record Job(int planIndex, boolean needsCompilation, long sdistBytes) {}
 
-  /// Returns the results in the order of the plans.
+  /// Runs `task` on each plan in parallel, slowest first. Returns the results in the original order
+  /// of `plans`.
   static <R> List<R> run(
       int maxConcurrentJobs,
       List<ReleaseVerificationPlan> plans,
@@ -40,7 +42,8 @@ final class SlowestReleaseFirstScheduler {
         .toList();
   }
 
-  /// Sizes come from the files that were already downloaded, so this asks no index.
+  /// Estimates a plan's cost from its sdist size and from whether its wheels need compiling. Uses
+  /// only files already downloaded, so makes no network requests.
   private static Job estimateJob(
       int planIndex, ReleaseVerificationPlan plan, DiskCacheStore store) {
     boolean needsCompilation = false;

@@ -20,12 +20,14 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 
-/// Tells an own wheel that somebody changed from one whose build is not reproducible.
+/// Distinguishes a locally built wheel that was modified after the build from a wheel whose build
+/// is not reproducible.
 final class TamperedWheelDetector {
 
   private TamperedWheelDetector() {}
 
-  /// Two rebuilds agree, and no other compiler or Python can explain the difference.
+  /// Returns true if two rebuilds match each other but not the wheel, and a different compiler or
+  /// Python cannot explain the mismatch.
   static boolean isTampered(
       WheelRebuildRequest request, WheelReproducibilityResult reproducibility) {
     return reproducibility.differsFromConsistentRebuilds()
@@ -50,8 +52,9 @@ final class TamperedWheelDetector {
         createFindings(wheel, reproducibility));
   }
 
-  /// A record can falsely claim another Python or compiler, so what the wheel adds is shown all the
-  /// same.
+  /// Describes the most severe file or line that the wheel contains and two matching rebuilds lack.
+  /// Applies even if the wheel's build record names a different Python or compiler, because the
+  /// record could be forged.
   static Optional<String> describeAddedContent(
       WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
     List<VerificationFinding> additions =

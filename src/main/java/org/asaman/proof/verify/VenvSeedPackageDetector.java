@@ -14,13 +14,14 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 
-/// The packages that came with a new virtual environment. They are part of its Python, and need not
-/// be the published ones.
+/// Detects seed packages, such as pip, that are preinstalled in a new virtual environment. Seed
+/// packages come with the Python installation, and may differ from the wheels on PyPI.
 record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
-  /// What `python -m venv` and virtualenv put into a new environment.
+  /// The packages that `python -m venv` or virtualenv preinstalls in a new environment.
   private static final Set<String> SEED_PACKAGE_NAMES = Set.of("pip", "setuptools", "wheel");
 
-  /// From this release on, wheel needs packaging, and `uv venv --seed` installs that too.
+  /// The first release of the `wheel` package that depends on `packaging`. From this release on,
+  /// `uv venv --seed` installs `packaging` too.
   private static final Release FIRST_WHEEL_REQUIRING_PACKAGING = Release.parse("wheel==0.46");
 
   boolean isSeedPackage(Release release) {
@@ -32,7 +33,8 @@ record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
                         && installedRelease.compareTo(FIRST_WHEEL_REQUIRING_PACKAGING) >= 0));
   }
 
-  /// Those that are still installed as their Python has them, each with its wheel.
+  /// Returns each seed package, such as pip, whose installed files match a wheel bundled with
+  /// Python, mapped to that wheel's path.
   Map<Release, Path> findUnmodifiedSeedWheels() {
     Map<Release, Path> wheels = new TreeMap<>();
     for (Release release : venvComparer.environment().releasesFromIndex()) {
@@ -43,8 +45,9 @@ record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
     return wheels;
   }
 
-  /// The wheel that a Python of this machine puts into new environments, if that is installed.
-  /// Debian and Fedora patch theirs.
+  /// Returns the wheel that this machine's Python bundles for the release, if the installed files
+  /// match that wheel. Debian and Fedora patch their bundled wheels, so the PyPI wheel would not
+  /// match.
   Optional<Path> findMatchingBundledWheel(Release release) {
     PythonInterpreter python = venvComparer.python();
     return Stream.of(
@@ -59,7 +62,8 @@ record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
         .findFirst();
   }
 
-  /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
+  /// Rewrites a wheel as a clean temporary ZIP file. A wheel patched by a Linux distribution may
+  /// have gaps between entries, which asaman's strict ZIP reader rejects.
   private Path repackWheel(Path wheel) {
     Path repackedWheel =
         venvComparer

@@ -39,9 +39,9 @@ import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.rules.FindingExcerptLoader;
 
-/// Compares a virtual environment with the published wheels of its packages.
+/// Compares the files installed in a virtual environment with the published wheels of its packages.
 ///
-/// @param comparisonCache remembers the comparison with each wheel file
+/// @param comparisonCache the comparisons already made, keyed by wheel path
 record VenvToPublishedWheelsComparer(
     VirtualEnvironment environment,
     VenvBaseInterpreter baseInterpreter,
@@ -49,7 +49,10 @@ record VenvToPublishedWheelsComparer(
     PythonInterpreter python,
     ProgressListener listener,
     Map<Path, InstalledWheelComparer> comparisonCache) {
-  /// @param fallbackInterpreter stands in where the environment's own Python is not known
+  /// Creates a comparer with an empty cache.
+  ///
+  /// @param fallbackInterpreter an interpreter of the same Python version, used if the
+  ///   environment's base interpreter is unknown
   VenvToPublishedWheelsComparer(
       VirtualEnvironment environment,
       VenvBaseInterpreter baseInterpreter,
@@ -65,7 +68,7 @@ record VenvToPublishedWheelsComparer(
         new ConcurrentHashMap<>());
   }
 
-  /// Keeps the one wheel that was installed: the nearest to the files that are there.
+  /// Narrows `candidates` to the one wheel that most closely matches the release's installed files.
   InstallableWheelFinder.WheelSelection selectInstalledWheel(
       Release release, InstallableWheelFinder.WheelSelection candidates) {
     return new InstallableWheelFinder.WheelSelection(
@@ -96,11 +99,12 @@ record VenvToPublishedWheelsComparer(
     return compareWithInstalledFiles(release, wheel).differenceCount() == 0;
   }
 
-  /// Adds what was changed after installation to the results of the environment's wheels.
+  /// Compares the installed files with their wheels, and returns `wheelResults` updated with any
+  /// modifications.
   ///
-  /// @param seedWheels the wheels that came with its Python, which get a result only if something
-  ///   was changed
-  /// @param onSkipped takes the other seeds, and the files that were not checked
+  /// @param seedWheels the wheels bundled with Python, such as pip. Each gets a result only if its
+  ///   installed files were modified
+  /// @param onSkipped receives the unmodified seed packages and the files that were not checked
   List<WheelVerificationResult> verifyInstalledFiles(
       List<WheelVerificationResult> wheelResults,
       Map<Release, Path> seedWheels,
@@ -170,10 +174,12 @@ record VenvToPublishedWheelsComparer(
     return fileVerifier;
   }
 
-  /// The user's own build has other metadata and machine code, and may lack files. That fails too,
-  /// but nobody changed it after installation.
+  /// Updates a wheel's result with the differences in its installed files. If the differences
+  /// suggest a local build (different metadata or binaries, or missing files), the failure says
+  /// that another wheel is installed instead of reporting tampering.
   ///
-  /// @param unownedFileFindings loses the files that such a build explains
+  /// @param unownedFileFindings findings for files that belong to no package. This method removes
+  ///   those that a local build explains
   private WheelVerificationResult classifyInstalledChanges(
       WheelVerificationResult wheelResult,
       List<VerificationFinding> changes,
@@ -215,8 +221,8 @@ record VenvToPublishedWheelsComparer(
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
-  /// The failures of the user's own projects, of `pyvenv.cfg`, and of files that belong to no
-  /// package.
+  /// Returns the failures that concern no dependency: problems in the user's own installed
+  /// projects, in `pyvenv.cfg`, and in files that belong to no package.
   List<WheelVerificationResult> collectEnvironmentFailures(
       VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
     List<WheelVerificationResult> results = new ArrayList<>();
@@ -263,7 +269,8 @@ record VenvToPublishedWheelsComparer(
     }
   }
 
-  /// A changed installation differs, whatever its wheel gave.
+  /// Returns a failing result if `changes` lists any modified installed files, even if the wheel
+  /// itself passed. Otherwise returns `wheelResult` unchanged.
   WheelVerificationResult failIfModified(
       WheelVerificationResult wheelResult, List<VerificationFinding> changes) {
     if (changes.isEmpty()) {

@@ -37,14 +37,15 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.VerificationPolicy;
 import org.asaman.proof.policy.VerificationRunResult;
 
-/// Compares a virtual environment with the user's lock and a folder of wheels, and with no source.
+/// Checks that a virtual environment matches the project's lock file and a directory of wheels.
+/// Does not compare the wheels with their source.
 final class VenvToWheelFolderComparer {
   private final VenvToPublishedWheelsComparer venvComparer;
   private final VirtualEnvironment environment;
   private final AvailableWheelInventory wheelhouse;
   private final Optional<ProjectLockedPackages> projectLock;
 
-  /// The wheel that each package is compared with, and its result unless a file differs.
+  /// The wheel that each installed package is compared with.
   private final Map<Release, Path> wheelsByRelease = new TreeMap<>();
 
   private final SortedMap<Release, WheelVerificationResult> results = new TreeMap<>();
@@ -109,7 +110,8 @@ final class VenvToWheelFolderComparer {
             false));
   }
 
-  /// Finds the wheel that a package was installed from.
+  /// Determines which wheel a package was installed from, and records either that wheel or a
+  /// failure.
   private void identifyInstalledWheel(Release release) {
     boolean isInWheelhouse = !wheelhouse.versions(release.name()).isEmpty();
     if (environment.firstPartyReleases().contains(release)) {
@@ -131,7 +133,8 @@ final class VenvToWheelFolderComparer {
     }
   }
 
-  /// Whether asaman built it from a locked version, and the build added a local label.
+  /// Returns true if asaman built the release from a locked version and the build added a local
+  /// version label, as in `1.0+cpu`.
   private boolean isLockedBuildWithLocalVersion(
       Release release, ProjectLockedPackages lockedPackages) {
     Version publicVersion = release.version().withoutLocal();
@@ -142,7 +145,9 @@ final class VenvToWheelFolderComparer {
                 Version.tryParse(record.inputs().version()).equals(Optional.of(publicVersion)));
   }
 
-  /// The lock need not have a seed package. If it does, only Python's own may have another version.
+  /// Finds the wheel for a preinstalled package such as pip, which need not be in the lock file. If
+  /// the package is locked, the installed version must be the locked one or the one bundled with
+  /// Python.
   private void identifySeedWheel(Release release) {
     Optional<Path> bundledWheel =
         new VenvSeedPackageDetector(venvComparer).findMatchingBundledWheel(release);
@@ -241,7 +246,8 @@ final class VenvToWheelFolderComparer {
     }
   }
 
-  /// Whether the installer wrote modules for a release that the wheel lacks.
+  /// Returns true if the release has files installed in `site-packages` that `wheel` does not
+  /// contain.
   private boolean hasExtraInstalledFiles(Release release, Path wheel) {
     NormalizedWheelFileList installedFiles =
         NormalizedWheelFileList.of(
@@ -279,7 +285,7 @@ final class VenvToWheelFolderComparer {
             .withPublicationStatus(WheelPublicationInfo.Status.ALTERED));
   }
 
-  /// The published wheel, if that is installed.
+  /// Returns the wheel from the package index that matches the release's installed files, if any.
   private Optional<Path> findMatchingPublishedWheel(Release release) {
     PublishedDistributionFetcher fetcher = venvComparer.fetcher();
     try {
@@ -293,7 +299,8 @@ final class VenvToWheelFolderComparer {
               .filter(wheel -> venvComparer.matchesInstalledFiles(release, wheel))
               .findFirst();
     } catch (AsamanException _) {
-      return Optional.empty(); // the package fails all the same
+      // Ignoring an index error is safe, because the package then fails verification.
+      return Optional.empty();
     }
   }
 }

@@ -19,18 +19,18 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// Signs what came of verifying published wheels.
+/// Writes signed attestations for wheel verification results.
 ///
-/// @param locallyBuiltWheels those among them that asaman built, with their records
-/// @param store has the statements of others
+/// @param locallyBuiltWheels the verified wheels that asaman built, with their build records
+/// @param store the cache that holds the attestations downloaded from trusted builders
 public record VerificationAttestationWriter(
     List<WheelVerificationResult> results,
     List<WheelWithBuildRecord> locallyBuiltWheels,
     DiskCacheStore store) {
   private static final int MAX_NOTES = 100;
 
-  /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
-  /// sign.
+  /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. Skips
+  /// `--quick` results, and downloaded wheels that do not match the file on the index.
   public void writeTo(AttestationFolder attestationDirectory) {
     results.stream()
         .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickCheckResult))
@@ -87,7 +87,8 @@ public record VerificationAttestationWriter(
     }
   }
 
-  /// Whoever reads a summary can then read what it is based on.
+  /// Copies the attestations of the agreeing trusted builders to the output directory, so that
+  /// readers can check what the signed summary is based on.
   private void copyBuilderAttestations(
       TrustedBuilderVotes votes, AttestationFolder attestationDirectory) {
     votes.confirmingVotes().stream()
@@ -99,7 +100,8 @@ public record VerificationAttestationWriter(
                     attestationDirectory.copyFile(file.path(), store.verifiedPath(digest))));
   }
 
-  /// Whether it is a published wheel among the user's own.
+  /// Returns true if the result is for a published wheel that sits among the user's locally built
+  /// wheels, as with `only-binary`.
   public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
     return wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
         || wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY)

@@ -15,7 +15,10 @@ import org.asaman.proof.model.MachineCodeEquivalenceReport;
 import org.asaman.proof.model.ResultAndFindingFormatter;
 import org.asaman.proof.model.VerificationFinding;
 
-/// The stored form of a [VerificationFinding].
+/// The JSON representation of a [VerificationFinding].
+///
+/// @param hosted whether the published archive contains the file
+/// @param made whether the rebuilt wheel, sdist or commit used for comparison contains the file
 public record VerificationFindingJson(
     String member,
     FindingCategory concern,
@@ -34,7 +37,11 @@ public record VerificationFindingJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FileTextExcerpt> excerpt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MachineCodeEquivalenceReport> code,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FindingFingerprint> identity) {
-  /// A [ArchiveDifference].
+  /// The JSON representation of an [ArchiveDifference].
+  ///
+  /// @param place the location within the file, such as `line 12`
+  /// @param hosted the value in the published file
+  /// @param made the value in the rebuilt or source file
   public record DifferenceJson(
       ArchiveDifference.Kind kind, String place, String hosted, String made, List<String> lines) {}
 

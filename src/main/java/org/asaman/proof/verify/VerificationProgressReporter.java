@@ -13,9 +13,10 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.VerificationPolicy;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 
-/// Reports each release while a run goes on.
+/// Reports the status of each release to a [ProgressListener] while verification is running.
 record VerificationProgressReporter(ProgressListener listener, VerificationPolicy policy) {
-  /// Shows a finding before the rebuilds, which may take minutes.
+  /// Reports the first wheel with files that its sdist does not explain. This gives the user early
+  /// feedback, because the rebuilds that follow may take minutes.
   void reportQuickCheckFailure(Stream<WheelVerificationResult> results) {
     results
         .map(policy::evaluate)
@@ -29,8 +30,8 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
         .ifPresent(listener::onEvent);
   }
 
-  /// Reports the worst result of a release, and returns all. The rebuild of a build record reports
-  /// itself.
+  /// Reports the most severe result for a release, and returns `results` unchanged. Reports nothing
+  /// for a wheel that asaman built, because its rebuild emits its own progress events.
   List<WheelVerificationResult> reportFinishedRelease(
       ReleaseVerificationPlan plan, List<WheelVerificationResult> results) {
     if (plan.rebuildRequest().isEmpty()) {

@@ -8,17 +8,17 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.model.VerificationStrictness;
 import org.asaman.proof.policy.VerificationPolicy;
 
-/// How a [WheelVerificationService] works.
+/// The options for a [WheelVerificationService].
 ///
-/// @param asamanVersion its name and version
-/// @param buildRequest the input files, indexes, interpreters and sandbox
-/// @param isQuickCheck whether wheels are only compared with their source distributions, and not
-///   rebuilt
-/// @param checksAllPlatforms whether wheels for other systems and Pythons are compared too
-/// @param checksMachineCode whether to prove machine code with the publisher's compiler
-/// @param hasExplicitRequireOption whether `--require` or its setting is given, also with the
-///   default value
-/// @param maxBuildAttempts how many recipes are tried for one wheel
+/// @param asamanVersion the program name and version, such as `asaman 1.0.0`
+/// @param buildRequest the input files, indexes, interpreters and sandbox to use
+/// @param isQuickCheck true to compare wheels with their sdists without rebuilding
+/// @param checksAllPlatforms true to also check wheels for other platforms and Python versions
+/// @param checksMachineCode true to verify native binaries by rebuilding with the publisher's
+///   compiler
+/// @param hasExplicitRequireOption true if the user set `--require` or the matching setting, even
+///   to its default value
+/// @param maxBuildAttempts the maximum number of build configurations to try per wheel
 public record VerifyOptions(
     String asamanVersion,
     BuildRequest buildRequest,
@@ -34,15 +34,16 @@ public record VerifyOptions(
     VerificationPolicy policy) {
   public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
 
-  /// Whether `verify wheels` also compiles the packages that `only-binary` names.
+  /// Returns true if `asaman verify wheels` must compile even the packages listed in `only-binary`,
+  /// because the user asked for a non-default level of verification.
   boolean compilesOnlyBinaryPackages() {
     return checksMachineCode
         || hasExplicitRequireOption
         || policy.strictness() != VerificationStrictness.DEFAULT;
   }
 
-  /// A server rebuilds everything itself: its users need not trust the builders that its checkout
-  /// trusts.
+  /// Creates the options for `asaman serve`. The server always rebuilds wheels itself, so that its
+  /// users do not have to trust any third-party builder.
   public static VerifyOptions forServer(
       String asamanVersion,
       BuildRequest buildRequest,

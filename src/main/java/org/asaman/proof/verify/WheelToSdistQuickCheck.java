@@ -32,9 +32,10 @@ import org.asaman.proof.project.StaticallyAnalyzedProject;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Fetches wheels and their source distributions, and compares them without a build.
+/// Downloads wheels and compares their files with their sdists, without running a build. Implements
+/// `asaman verify --quick`.
 final class WheelToSdistQuickCheck {
-  /// Each comparison holds the list of a source distribution in memory.
+  /// Limits memory use, because each running comparison holds an sdist's entire file list.
   private static final int MAX_CONCURRENT_COMPARISONS = 2;
 
   private final PublishedDistributionFetcher fetcher;
@@ -50,7 +51,9 @@ final class WheelToSdistQuickCheck {
 
   private record FetchedSdist(String filename, Digest digest) {}
 
-  /// @param publishedSha256 the SHA-256 of the index's wheel of this name
+  /// A wheel and its sdist, both stored in the local cache.
+  ///
+  /// @param publishedSha256 the SHA-256 that the index lists for this wheel's file name, if any
   private record FetchedWheel(
       WheelName name,
       Path file,
@@ -58,7 +61,7 @@ final class WheelToSdistQuickCheck {
       Optional<String> publishedSha256,
       FetchedSdist sdist) {}
 
-  /// The result of an earlier run; it needs no index.
+  /// Returns the wheel's cached result from an earlier run, without contacting the package index.
   Optional<WheelVerificationResult> findCachedResult(WheelToVerify target) {
     return target instanceof WheelToVerify.Published wheel
         ? cache
@@ -68,7 +71,7 @@ final class WheelToSdistQuickCheck {
         : Optional.empty();
   }
 
-  /// Checks wheels of one release, and reads their source distribution once.
+  /// Compares the wheels of one release with their sdist, which is read only once.
   Map<WheelToVerify, WheelVerificationResult> check(List<WheelToVerify> wheels)
       throws InterruptedException {
     Map<WheelToVerify, WheelVerificationResult> results = new LinkedHashMap<>();
@@ -129,7 +132,8 @@ final class WheelToSdistQuickCheck {
                 .flatMap(store::findBySha256)
                 .orElseGet(() -> fetcher.download(project, sdist)));
     if (target instanceof WheelToVerify.OnDisk wheel) {
-      // A copy cannot change between hashing and comparing.
+      // Copy the wheel into the cache, so that the file cannot change between hashing and
+      // comparison.
       Digest copyDigest = store.putFile(wheel.path());
       return new FetchedWheel(
           wheel.name(),
@@ -181,7 +185,9 @@ final class WheelToSdistQuickCheck {
         .withPublicationStatus(WheelPublicationInfo.Status.PUBLISHED);
   }
 
-  /// Another file than the published one never passes: its machine code could be anything.
+  /// Returns `result` unchanged if the wheel's hash equals `publishedSha256`, and a failure
+  /// otherwise. An unpublished wheel must never pass, because this check does not inspect machine
+  /// code.
   private static WheelVerificationResult failUnlessPublished(
       WheelVerificationResult result, Optional<String> publishedSha256) {
     if (publishedSha256.equals(Optional.of(result.artifact().sha256()))) {
@@ -218,7 +224,7 @@ final class WheelToSdistQuickCheck {
           ? failUnlessPublished(result, fetcher.findExpectedSha256(wheel))
           : result;
     } catch (AsamanException _) {
-      return result; // it already says what is wrong with the index
+      return result; // The result already describes the index error.
     }
   }
 }

@@ -28,10 +28,10 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.PolicyDecisionStatus;
 
-/// The checks in their order: screen, rebuild, compare with the commit. The wheels of a lock, of a
-/// server and of build records all go through [#run].
+/// Runs the verification stages in order: compares a wheel's files with its sdist, rebuilds the
+/// wheel, and compares the sdist with its Git commit.
 ///
-/// @param repositoryCheckRunner present with `--repository`
+/// @param repositoryCheckRunner runs the Git comparison; present only with `--repository`
 record WheelVerificationPipeline(
     PublishedDistributionFetcher fetcher,
     WheelToSdistQuickCheck quickCheck,
@@ -42,16 +42,19 @@ record WheelVerificationPipeline(
     ProgressListener warningListener) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
-  /// How the link from the sdist to a published wheel is checked.
+  /// How a published wheel is checked against its sdist.
   enum CheckMode {
-    /// By the screen, or by a rebuild that is already known.
+    /// Compares the wheel's files with the sdist without building. An existing rebuild result,
+    /// cached or from trusted builders, may override the outcome.
     SCREEN,
-    /// By the screen alone. A known rebuild would fail the wheel for its bundled libraries.
+    /// Compares the wheel's files with the sdist, and ignores existing rebuild results. Used for
+    /// `only-binary` wheels, whose bundled libraries would fail a rebuild comparison.
     SCREEN_ONLY,
     REBUILD,
-    /// Ignores a cached rebuild.
+    /// Rebuilds the wheel even if a rebuild result is cached.
     REBUILD_AGAIN,
-    /// A server cannot build it. It stays unknown, as a server offers only what was rebuilt.
+    /// Reports the wheel as `unknown`, because it targets a platform that this server cannot build
+    /// for. The server offers only wheels that were rebuilt.
     OTHER_SYSTEM;
 
     boolean needsQuickCheck() {
@@ -67,7 +70,10 @@ record WheelVerificationPipeline(
     return run(plans, checkModeSelector, UnaryOperator.identity(), listener);
   }
 
-  /// Runs the checks. `adjustQuickResult` may change the result of each screen before it is shown.
+  /// Verifies the wheels in `plans` and returns their results.
+  ///
+  /// @param adjustQuickResult transforms the result of each wheel-to-sdist file comparison before
+  ///   the result is used or reported
   List<WheelVerificationResult> run(
       List<ReleaseVerificationPlan> plans,
       Function<WheelToVerify, CheckMode> checkModeSelector,
@@ -77,7 +83,8 @@ record WheelVerificationPipeline(
     VerificationProgressReporter progress =
         new VerificationProgressReporter(listener, options.policy());
 
-    // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
+    // First, compare each published wheel's files with its sdist. Skip wheels that have a cached
+    // comparison, or that a recipe file or trusted builders already cover.
     Map<WheelToVerify, WheelVerificationResult> quickResults = new ConcurrentHashMap<>();
     List<List<WheelToVerify>> pendingWheelsByPlan =
         ParallelTasks.mapIo(
@@ -106,8 +113,8 @@ record WheelVerificationPipeline(
           return plans.get(i);
         };
 
-    // Then check both links. A quick run does so at once, and any other shows all screens before it
-    // builds.
+    // Next, run the rebuilds and Git comparisons. With `--quick`, each release continues
+    // immediately. Otherwise, all file comparisons are reported before the first build starts.
     IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> resultsByRebuildRequest =
         new IdentityHashMap<>();
     ParallelTasks.InterruptibleFunction<ReleaseVerificationPlan, List<WheelVerificationResult>>
@@ -131,7 +138,8 @@ record WheelVerificationPipeline(
               .flatMap(wheel -> Stream.ofNullable(quickResults.get(wheel))));
     }
 
-    // Wheels with a build record are rebuilt together, as `asaman build` built them.
+    // Rebuild all wheels that have a build record in one batch, the same way `asaman build` built
+    // them.
     List<WheelRebuildRequest> rebuildRequests =
         plans.stream().flatMap(plan -> plan.rebuildRequest().stream()).toList();
     if (!rebuildRequests.isEmpty()) {
@@ -142,7 +150,8 @@ record WheelVerificationPipeline(
             options.buildRequest().settings().jobs(), plans, fetcher.store(), verifyAndReport));
   }
 
-  /// Only the screen, whatever else is known of these wheels.
+  /// Compares each wheel's files with its sdist, without running rebuilds or using existing rebuild
+  /// results.
   List<WheelVerificationResult> runQuickChecksOnly(List<ReleaseVerificationPlan> plans)
       throws InterruptedException {
     return flatten(
@@ -161,7 +170,8 @@ record WheelVerificationPipeline(
     return resultsByRelease.stream().flatMap(List::stream).toList();
   }
 
-  /// Gives each wheel of a release its outcome, and then compares its source with the commit.
+  /// Verifies each wheel of one release. With `--repository`, also compares the release with its
+  /// Git commit.
   private List<WheelVerificationResult> verifyRelease(
       ReleaseVerificationPlan plan,
       Map<WheelToVerify, WheelVerificationResult> quickResults,
@@ -174,7 +184,8 @@ record WheelVerificationPipeline(
             .map(resultsByRebuildRequest::get)
             .map(List::of)
             .orElse(plan.knownResults())) {
-      // Without a published wheel, the lock or the build record names the sdist.
+      // When there is no published wheel, compare the Git commit with the sdist named in the lock
+      // file or build record.
       boolean isBuiltFromSdist =
           result.hasCause(MismatchOrFailureCause.NO_WHEEL)
               || (plan.rebuildRequest().filter(WheelRebuildRequest::isFromIndex).isPresent()
@@ -207,7 +218,8 @@ record WheelVerificationPipeline(
       CheckMode checkMode,
       PerReleaseRebuildCache releaseCache)
       throws InterruptedException {
-    // A second download must not hide that the index sent other bytes than it lists.
+    // If the downloaded wheel did not match the index's hash, keep that failure. A second download
+    // could succeed and hide the mismatch.
     if (quickResult.filter(WheelVerificationResult::isAltered).isPresent()
         && wheel instanceof WheelToVerify.Published published
         && fetcher.store().findBySha256(published.sha256()).isEmpty()) {
@@ -239,14 +251,16 @@ record WheelVerificationPipeline(
           ? addLastVersionWithSdist(wheel, result)
           : result.withQuickCheck(quickCheckDetails);
     } catch (AsamanException e) {
-      throw e; // a fault of the run: those of a release are results already
+      // This error affects the whole run. Per-release errors were already converted to results.
+      throw e;
     } catch (RuntimeException | StackOverflowError e) {
       return quickCheck.createErrorResult(
           wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e));
     }
   }
 
-  /// The commit takes the place of an sdist that does not build, unless builders must agree.
+  /// Rebuilds the wheel from its Git commit after the sdist failed to build. Returns `failedResult`
+  /// if the retry does not help, or if trusted builders must agree on the result.
   private WheelVerificationResult retryBuildFromCommit(
       WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
     Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
@@ -258,8 +272,11 @@ record WheelVerificationPipeline(
     return result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ? result : failedResult;
   }
 
-  /// A rebuild takes the screen's place if it passes where the screen does not. A difference counts
-  /// only if trusted builders found it, since other machines lack this cache.
+  /// Combines a `--quick` result with existing rebuild results. A passing rebuild overrides a
+  /// failing quick check.
+  ///
+  /// A differing rebuild fails the wheel only if a trusted builder reported it. A difference in the
+  /// local cache only causes a warning, because other machines would not see it.
   private WheelVerificationResult applyExistingRebuildResult(
       WheelToVerify wheel, WheelVerificationResult quickResult) {
     if (quickResult.isAltered()) {

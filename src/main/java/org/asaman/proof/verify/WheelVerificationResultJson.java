@@ -31,10 +31,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// One wheel of the format `asaman/verify/1`, which reports, the cache and the server's database
-/// share.
+/// One wheel's verification result in the `asaman/verify/1` JSON format, which is used by reports,
+/// the cache and the server's database.
 ///
-/// Fields are only ever added, so every stored result stays readable.
+/// Fields may be added but never renamed or removed, so that stored results stay readable.
 public record WheelVerificationResultJson(
     String name,
     String version,
@@ -70,9 +70,10 @@ public record WheelVerificationResultJson(
           .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .build();
 
-  /// A [QuickCheckResult].
+  /// The JSON representation of a [QuickCheckResult].
   ///
-  /// @param plan `exact` or `open`; results of older rules have none
+  /// @param plan `exact` if the build configuration fully determines the wheel's file list, or
+  ///   `open` if a build script can change the list. Absent in older results
   public record QuickCheckJson(
       VerificationResultLabel result,
       String summary,
@@ -100,7 +101,8 @@ public record WheelVerificationResultJson(
 
   public static WheelVerificationResultJson of(WheelVerificationResult wheelResult) {
     DistributionFileId artifact = wheelResult.artifact();
-    // The format has the screen's findings only in `contents`.
+    // The JSON format stores the quick check's findings under `contents`, so omit them from the
+    // top-level `members`.
     WheelToSdistStageResult outcome =
         wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
             ? quickCheck.withFindings(List.of())
@@ -194,7 +196,8 @@ public record WheelVerificationResultJson(
         listedAt);
   }
 
-  /// Migrates a result of rules 10 or earlier, which stored this only as the start of its summary.
+  /// Returns true if the summary text says that the wheel passed with informational findings.
+  /// Needed for stored results from rule version 10 or earlier, which lack the `noted` field.
   private boolean inferNotedFromSummary() {
     return summary.startsWith("passes with notes; otherwise ")
         || summary.startsWith("inert files differ; ");

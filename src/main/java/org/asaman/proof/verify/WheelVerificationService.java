@@ -56,14 +56,16 @@ import org.asaman.proof.policy.VerificationRunResult;
 import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.asaman.proof.verify.WheelVerificationPipeline.CheckMode;
 
-/// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
+/// The entry point for verifying wheels, shared by `asaman verify`, `asaman evidence` and `asaman
+/// serve`.
 public record WheelVerificationService(
     WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
 
-  /// The results of a run, and its targets after resolution.
+  /// The results of a verification run, together with the run's targets after their requirements
+  /// were resolved to releases.
   public record ResultWithTargets(VerificationRunResult verification, VerifyTargets targets) {}
 
-  /// Checks all targets, and has the policy decide on each result.
+  /// Verifies all targets, and applies the user's policy to decide whether each result passes.
   public ResultWithTargets verify(VerifyTargets targets, SyncOutputCheckResults syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
@@ -167,7 +169,8 @@ public record WheelVerificationService(
     if (options.checksAllPlatforms()) {
       resolver.addOtherPlatforms(session.inputs(), resolveGroupsAndExtras());
     }
-    // In a full run, a package that now applies here too still needs its rebuild.
+    // With `--since`, skip unchanged packages. A package that previously applied only to other
+    // platforms still needs its rebuild.
     resolver.skipUnchanged(session, options.groupsAndExtras(), buildService.store(), listener);
     return resolver.build();
   }
@@ -176,7 +179,8 @@ public record WheelVerificationService(
       throws InterruptedException {
     OnlyBinaryWheelCheckSelector onlyBinarySelector =
         new OnlyBinaryWheelCheckSelector(wheels.publishedWheels(), options);
-    // The project's own wheels are already rebuilt, so they need no search for other Pythons.
+    // Search for other Python interpreters only for `--repository` or to rebuild a published wheel.
+    // Locally built wheels have already been rebuilt.
     VerificationPythonFinder.Scope pythonScope =
         VerificationPythonFinder.Scope.allIf(
             options.policy().requiresRepository() || onlyBinarySelector.needsAnyRebuild());
@@ -216,8 +220,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Compares the published wheels of a synced project with their source distributions, as
-  /// `--quick` does.
+  /// Compares the published wheels that `asaman sync` downloaded with their sdists, as `asaman
+  /// verify --quick` does.
   public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(SyncedWheelsToVerify wheels)
       throws InterruptedException {
     try (WheelBuildService.RebuildSession session =
@@ -278,7 +282,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Compares an environment with the user's own wheels.
+  /// Checks that the files installed in a virtual environment match the wheels in the user's
+  /// wheelhouse.
   public VerificationRunResult compareVenvWithWheelhouse(
       VirtualEnvironment environment, AvailableWheelInventory wheelhouse)
       throws InterruptedException {
@@ -299,7 +304,9 @@ public record WheelVerificationService(
     }
   }
 
-  /// The default interpreter does not count as named: an activated environment chooses it.
+  /// Looks for the environment's base interpreter among the installed Pythons and those passed with
+  /// `--python`. The default interpreter is not trusted for this, because an activated environment
+  /// controls that default.
   private VenvBaseInterpreter findBaseInterpreter(
       VirtualEnvironment environment, WheelBuildService.RebuildSession session) {
     Stream<PythonInterpreter> explicitInterpreters =
@@ -312,7 +319,8 @@ public record WheelVerificationService(
         Stream.concat(explicitInterpreters, buildService.installedPythons().stream()).toList());
   }
 
-  /// A wheel that several targets lead to counts once, unless they give different results.
+  /// Removes duplicate results for a wheel that several targets include. Different results for the
+  /// same wheel are all kept.
   private static List<WheelVerificationResult> deduplicateResults(
       List<WheelVerificationResult> results) {
     Map<List<?>, WheelVerificationResult> uniqueResults = new LinkedHashMap<>();
@@ -333,9 +341,8 @@ public record WheelVerificationService(
     return List.copyOf(uniqueResults.values());
   }
 
-  /// Checks one wheel of the index, whatever Python it is for.
-  ///
-  /// @param ignoreCachedResult whether to ignore a cached result
+  /// Downloads one wheel from the package index and verifies it, regardless of which Python version
+  /// the wheel targets.
   public WheelVerificationResult verifyPublishedWheel(
       WheelName name, String sha256, boolean ignoreCachedResult) throws InterruptedException {
 
@@ -363,7 +370,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Compares one source distribution with its repository, which the policy must ask for.
+  /// Compares one sdist with its Git repository. The verification policy must have repository
+  /// checks enabled.
   public GitRepositoryCheckResult compareSdistWithRepository(Release release, String sha256)
       throws InterruptedException {
     try (WheelBuildService.RebuildSession session = openRebuildSession()) {
@@ -377,8 +385,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Reads the input files and finds the interpreters. Index pages are remembered until it is
-  /// closed.
+  /// Opens a session that reads the input files and discovers the Python interpreters. The session
+  /// caches index pages until it is closed.
   public WheelBuildService.RebuildSession openRebuildSession() throws InterruptedException {
     return openRebuildSession(VerificationPythonFinder.Scope.ALL);
   }
@@ -441,7 +449,8 @@ public record WheelVerificationService(
                 .withCheckOptions(options.checksMachineCode(), options.policy().strictness()));
   }
 
-  /// Whether a build on this system can give such a wheel.
+  /// Returns true if the wheel tag is platform-independent, or targets glibc Linux on this
+  /// machine's CPU architecture.
   private static boolean isBuildableOnThisMachine(WheelTag tag) {
     String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
     return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + architecture);

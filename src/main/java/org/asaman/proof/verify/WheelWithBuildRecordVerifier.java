@@ -50,10 +50,11 @@ import org.asaman.proof.stress.NondeterminismFindingFormatter;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.asaman.proof.stress.WheelReproducibilityVerifier;
 
-/// Verifies wheels that asaman built. The user's files decide what each is rebuilt from, and its
-/// record must agree with them.
+/// Verifies wheels that asaman built by rebuilding them from the user's lock file and settings.
+/// Each wheel's build record must agree with those files.
 ///
-/// @param syncedWheels the wheels of a synced project, most of which are already rebuilt
+/// @param syncedWheels the wheels of a project managed by `asaman sync`, most of which have already
+///   been rebuilt
 record WheelWithBuildRecordVerifier(
     WheelBuildService buildService,
     PackageIndexClient index,
@@ -127,7 +128,8 @@ record WheelWithBuildRecordVerifier(
             result.withVotesIncludingLocal(votes), votes, request.wheel().wheel());
   }
 
-  /// The outcome of a wheel whose record or lock contradicts the user's files.
+  /// Returns a failure if the wheel's build record or the build lock file contradicts the user's
+  /// requirements or settings.
   private static Optional<WheelToSdistStageResult> findInputMismatch(WheelRebuildRequest request) {
     ExpectedBuildInputs expectedInputs = request.expected();
     WheelWithBuildRecord wheel = request.wheel();
@@ -168,7 +170,8 @@ record WheelWithBuildRecordVerifier(
                         List.of())));
   }
 
-  /// What trusted builders signed, if that takes the place of a rebuild.
+  /// Returns a result based on the attestations of trusted builders, or empty if the rebuild policy
+  /// requires a local rebuild.
   private Optional<WheelVerificationResult> verifyFromAttestations(
       WheelRebuildRequest request, TrustedBuilderVotes votes) {
     Hash sdistHash = Hash.sha256(request.wheel().record().inputs().sdist().sha256());
@@ -222,7 +225,8 @@ record WheelWithBuildRecordVerifier(
         progress);
   }
 
-  /// Shows how the wheels of builders differ that got another one.
+  /// Compares the local wheel with each different wheel that a trusted builder produced, and adds
+  /// the differences to the result.
   private WheelVerificationResult addAllBuilderDifferences(
       WheelVerificationResult result, TrustedBuilderVotes votes, Path localWheel) {
     WheelVerificationResult updatedResult = result;
@@ -261,7 +265,7 @@ record WheelWithBuildRecordVerifier(
                   .withHeadlineDetail(new FindingHeadlineDetail.BuilderName(builderName))));
       return result.withWheelComparison(result.wheelComparison().withFindings(findings));
     } catch (AsamanException _) {
-      return result; // the builder published something that is no wheel
+      return result; // The builder's file is not a valid wheel, so there is nothing to compare.
     } catch (IOException e) {
       throw AsamanException.unreadable(localWheel, e);
     }

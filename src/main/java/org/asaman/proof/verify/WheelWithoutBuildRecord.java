@@ -13,8 +13,10 @@ import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.UsedRebuildInputs;
 
-/// A wheel without a record among the user's own. It is verified as a published wheel, but only if
-/// the lock takes that one: deleting a record must not change how a wheel is checked.
+/// A wheel in the user's wheelhouse that has no build record.
+///
+/// Such a wheel is verified as a published wheel, but only if the lock file allows the published
+/// wheel. Otherwise, deleting a build record would be a way to change how a wheel is checked.
 record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
   Optional<WheelVerificationResult> findLockViolation() {
     List<Hash> allowedHashes =
@@ -42,7 +44,8 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
                 reason, List.of(MismatchOrFailureCause.OTHER_INPUTS), List.of(), List.of())));
   }
 
-  /// Marks its result, so that the summary names it.
+  /// Labels this wheel's result as "published" or "not in the lock file", so that the summary lists
+  /// the wheel.
   WheelVerificationResult labelResultForSummary(WheelVerificationResult result) {
     UsedRebuildInputs.LockCoverage kind =
         expectedInputs.line().isEmpty()

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Decisions hold from one release to the next, and an update shows only what changed.
+/// Tests `asaman verify --accept` and `--since`. An accepted finding stays accepted in later
+/// releases of a package until the affected file changes.
 final class AcceptFindingsTest {
   private static final String EXTRA_MODULE_SOURCE = "first = 1\nsecond = 2\n";
   private static final String PURE_WHEEL_TAG_SUFFIX = "-py3-none-any";

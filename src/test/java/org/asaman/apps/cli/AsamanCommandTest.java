@@ -29,7 +29,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The whole command on real builds: sdists that hold their own backend, in the real sandbox.
+/// End-to-end tests of the `asaman` command. The tests build small sdists with an in-tree build
+/// backend in the real sandbox.
 final class AsamanCommandTest {
   private static final JsonMapper JSON = new JsonMapper();
 

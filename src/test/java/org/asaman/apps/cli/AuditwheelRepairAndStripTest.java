@@ -27,12 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `--repair` and `--strip` on modules in C that need more or less of the system, with the real
-/// auditwheel from the index that pip is configured to use.
+/// Tests `--repair` and `--strip` on C extension modules. The tests download the real auditwheel
+/// from the index that pip is configured to use.
 final class AuditwheelRepairAndStripTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// One for all, so that the tools are fetched once.
+  /// The cache directory that all tests share, so that auditwheel and patchelf are downloaded only
+  /// once.
   @TempDir static Path sharedCacheDir;
 
   @TempDir Path tempDir;
@@ -189,7 +190,8 @@ final class AuditwheelRepairAndStripTest {
     assertThat(readBuildRecord(wheel).at("/inputs/repair/tools")).isEmpty();
     assertThat(runPythonWithWheel(wheel, "import naked; print(naked.answer())").strip())
         .isEqualTo("42");
-    // It needs nothing of libc, by which auditwheel tells manylinux from musllinux.
+    // Auditwheel tells manylinux from musllinux by the libc that a module links to. Repair must
+    // also work for this module, which does not use libc.
     CommandResult repairResult =
         runBuild("-s", sdist.toString(), "--strip", "--repair", "-o", tempDir + "/other");
     assertThat(repairResult.exitCode()).as(repairResult.err()).isZero();
@@ -246,7 +248,7 @@ final class AuditwheelRepairAndStripTest {
     return JSON.readTree(Files.readString(Path.of(wheel + ".build.json")));
   }
 
-  /// What a Python program prints that can import what a wheel holds.
+  /// Runs a Python script with the unpacked wheel on `PYTHONPATH`, and returns the script's output.
   private String runPythonWithWheel(Path wheel, String script) throws Exception {
     Path unpackDirectory = tempDir.resolve("unpacked");
     runProcess(

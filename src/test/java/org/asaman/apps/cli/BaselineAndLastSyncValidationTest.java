@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The revision of `--since` and the result of the last sync are checked before they are trusted.
+/// Tests that `verify --since` rejects ambiguous Git revisions, and that `sync` does not reuse an
+/// outdated result of its previous run.
 final class BaselineAndLastSyncValidationTest {
   private static SyncedProjectFixture fixture;
 
@@ -36,7 +37,8 @@ final class BaselineAndLastSyncValidationTest {
     fixture.close();
   }
 
-  /// Adds a commit to the trusted one, and returns the hash of the trusted one.
+  /// Simulates a pull request by adding an empty commit on top of `origin/trunk`. Returns the hash
+  /// of the base commit.
   private static String commitOnTopOfBase() throws Exception {
     fixture.runShell(
         "git config core.warnAmbiguousRefs false; git rev-parse HEAD > ../base;"

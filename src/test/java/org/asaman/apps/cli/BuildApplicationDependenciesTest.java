@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a build does with published wheels, build tools without one, and the installer's settings.
+/// Tests how `asaman build` handles published wheels, build tools that have only an sdist, and uv
+/// settings.
 final class BuildApplicationDependenciesTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
@@ -35,7 +36,8 @@ final class BuildApplicationDependenciesTest {
         "tool-" + version + "-py3-none-any.whl", "tool", version, uploadDate + "T00:00:00Z");
   }
 
-  /// Offers a wheel of demo with these files, each of which is larger than a first request.
+  /// Publishes a `demo` wheel that contains the given paths. Each file is 100 kB, so that the first
+  /// HTTP range request cannot fetch the whole wheel.
   private void publishDemoWheel(BuildLockFixture fixture, String... paths) throws IOException {
     byte[] content = new byte[100_000];
     new Random(1).nextBytes(content);

@@ -17,9 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Builds in a root that is made of this machine's own files.
+/// Tests `asaman build --root` with a small root file system assembled from the host's files.
 final class BuildInRootfsTest {
-  /// Writes what the build sees into the module.
+  /// Python code for the build backend that lists the directories visible to the build, and appends
+  /// the listing to `module.py`.
   private static final String RECORD_FILE_SYSTEM_SCRIPT =
       """
       import os, pathlib, platform
@@ -170,7 +171,8 @@ final class BuildInRootfsTest {
     }
   }
 
-  /// As in pypa/manylinux: no `python3` on PATH, and absolute links in `/opt/python`.
+  /// The test image mimics pypa/manylinux: `python3` is not on `PATH`, and `/opt/python` holds
+  /// absolute symlinks to the interpreters.
   @Test
   void selectsNewestStablePythonInManylinuxImage() throws IOException {
     Path image = HostRoot.make(tempDir.resolve("image"));

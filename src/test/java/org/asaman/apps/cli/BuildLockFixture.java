@@ -16,7 +16,8 @@ import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 
-/// A folder with requirements, and an index whose packages need each other to be built.
+/// A test fixture for `asaman lock` and `asaman build`, with a project directory and a fake package
+/// index.
 final class BuildLockFixture implements AutoCloseable {
   static final String SDIST_UPLOAD_TIME = "2024-03-01T00:00:00Z";
   private static final String WHEEL_UPLOAD_TIME = "2024-02-01T00:00:00Z";
@@ -39,7 +40,8 @@ final class BuildLockFixture implements AutoCloseable {
     return new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments);
   }
 
-  /// Offers an sdist whose backend is its own and which needs `buildRequirements` to be built.
+  /// Creates an sdist with an in-tree build backend and the given build requirements, and adds it
+  /// to the fake index.
   Path publishSdist(String name, String version, String... buildRequirements) {
     return publishSdist(new SdistBuilder(name, version), name, version, buildRequirements);
   }
@@ -68,7 +70,7 @@ final class BuildLockFixture implements AutoCloseable {
     return sdist;
   }
 
-  /// Offers a wheel, as others have built it.
+  /// Creates a pure Python wheel and adds it to the fake index.
   Path publishWheel(String name, String version) {
     try {
       Path wheel =
@@ -80,7 +82,7 @@ final class BuildLockFixture implements AutoCloseable {
     }
   }
 
-  /// Offers a wheel under another file name, uploaded at another time.
+  /// Creates a wheel and adds it to the fake index with the given file name and upload time.
   Path publishWheel(String fileName, String name, String version, String uploadTime) {
     try {
       Path wheel =
@@ -120,7 +122,7 @@ final class BuildLockFixture implements AutoCloseable {
                 false));
   }
 
-  /// Writes a file of the folder.
+  /// Writes a text file below the fixture's directory, creating parent directories as needed.
   Path writeFile(String name, String text) {
     try {
       Path file = directory.resolve(name);
@@ -131,7 +133,8 @@ final class BuildLockFixture implements AutoCloseable {
     }
   }
 
-  /// Requirements on sdists, with their hashes.
+  /// Writes a `requirements.txt` that pins each sdist by version and SHA-256 hash, and returns its
+  /// path.
   Path writeRequirements(Path... sdists) {
     StringBuilder text = new StringBuilder();
     for (Path sdist : sdists) {
@@ -169,7 +172,7 @@ final class BuildLockFixture implements AutoCloseable {
     return commands.runWithStore(cacheName, arguments);
   }
 
-  /// Builds the requirements into `wheels`.
+  /// Runs asaman to build the packages in `requirements.txt` into the `wheels` directory.
   Commands.Result build(String... options) {
     return buildWithCache("store", options);
   }

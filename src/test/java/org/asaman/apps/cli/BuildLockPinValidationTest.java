@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A line of asaman's lock means what it seems to say, and honest locks keep building.
+/// Tests that asaman rejects tampered entries in the build lock file, and still builds from
+/// legitimate lock files.
 final class BuildLockPinValidationTest {
   private static final String LIB_WHEEL = "lib-2.0-py3-none-any.whl";
   private static final String BUILD_VARIABLE_SETTINGS =
@@ -92,7 +93,8 @@ final class BuildLockPinValidationTest {
         fixture.buildFixture.build(), "decides, though the settings of your installer changed");
   }
 
-  /// Puts a file of another project in the place of the tool `lib`.
+  /// Edits the lock file so that the entry for the build tool `lib` has the given version and
+  /// points to another project's wheel.
   private void replaceLockedLibWheel(String version) throws IOException {
     Path originalWheel = fixture.resolve("offered/" + LIB_WHEEL);
     Path substituteWheel =

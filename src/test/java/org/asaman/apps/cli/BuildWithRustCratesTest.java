@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Packages whose backends call Cargo, with a crate of the registry that Cargo itself is configured
-/// to use.
+/// Tests packages whose build backend runs Cargo. The tests download real crates from the registry
+/// that Cargo is configured to use.
 class BuildWithRustCratesTest {
   private static final String CARGO_TOML =
       """
@@ -28,7 +28,8 @@ class BuildWithRustCratesTest {
       itoa = "=1.0.11"
       """;
 
-  /// As Cargo writes it but for the registry's own name, which it fills in.
+  /// Python code for a build backend that compiles and runs the Rust program, and appends the
+  /// program's output to `module.py`.
   private static final String CARGO_BACKEND_SCRIPT =
       """
       import subprocess
@@ -131,7 +132,8 @@ class BuildWithRustCratesTest {
     assertThat(result.err()).contains("rusty 1.0: could not fetch its crates");
   }
 
-  /// Builds a source whose `Cargo.lock` was made for another manifest.
+  /// Builds an sdist whose `Cargo.lock` was generated from `otherManifest` instead of the sdist's
+  /// own `Cargo.toml`.
   private Result buildWithCargoLockFrom(String otherManifest) throws Exception {
     Path otherProject = tempDir.resolve("other");
     Files.createDirectories(otherProject.resolve("src"));
@@ -153,7 +155,8 @@ class BuildWithRustCratesTest {
     return fixture.build();
   }
 
-  /// This release of windows-link has both `readme.md` and `README.md`.
+  /// The unused crate, windows-link 0.2.0, also covers file names that differ only in case: it
+  /// contains both `readme.md` and `README.md`.
   @Test
   void acceptsCargoLockWithUnusedCrates() throws Exception {
     Result result = buildWithCargoLockFrom(CARGO_TOML + "windows-link = \"=0.2.0\"\n");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Real wheels that load, fail or cannot be tried. They are built on this machine, so a failure
-/// only warns.
+/// Tests the check that imports each built wheel. These wheels are built with the host's toolchain,
+/// so a failed import is only a warning.
 final class BuiltWheelImportTest {
   @TempDir Path tempDir;
 

@@ -34,7 +34,7 @@ final class CanonicaliseCommandTest {
   private static final Path SAMPLE_WHEELS_DIR =
       Path.of("src/test/resources/org/asaman/formats/wheel/real").toAbsolutePath();
 
-  /// Longer than the header of a tar member holds.
+  /// A path that is too long for the name field of a tar header.
   private static final String LONG_PATH = "demo-1.0/" + "n".repeat(90) + "/" + "ä".repeat(90);
 
   @TempDir Path tempDir;
@@ -50,7 +50,11 @@ final class CanonicaliseCommandTest {
         .runWithoutStore(allArguments.toArray(String[]::new));
   }
 
-  /// An sdist of three files, one with a long name, a link and an empty folder.
+  /// Writes an sdist with three files, a symlink and an empty directory.
+  ///
+  /// @param metadataSeed varies the timestamps, owners and file modes
+  /// @param variesLayout whether to reverse the entry order and add an entry for the `src/`
+  ///   directory
   private Path writeSdist(String directoryName, int metadataSeed, boolean variesLayout, String code)
       throws IOException {
     Path file = Files.createDirectories(tempDir.resolve(directoryName)).resolve(SDIST_FILE_NAME);
@@ -157,7 +161,8 @@ final class CanonicaliseCommandTest {
     assertThat(run("--check", "--sde", "2020-01-02", outputWheel.toString()).exitCode()).isOne();
   }
 
-  /// Root may canonicalise what lies in a folder of somebody else, who has a link there.
+  /// If root runs the command in another user's directory, a symlink planted by that user must not
+  /// make root overwrite the link's target.
   @Test
   void refusesToRewriteFileThroughSymlink() throws IOException {
     Path file = writeSdist("one", 1, false, "answer = 42\n");
@@ -170,7 +175,8 @@ final class CanonicaliseCommandTest {
     assertThat(run(link.toString(), "-o", tempDir.resolve("other").toString()).exitCode()).isZero();
   }
 
-  /// Whoever may write to the folder can swap the file for a link while asaman looks at it.
+  /// Anyone with write access to the directory can replace the input with a symlink while asaman
+  /// runs. The symlink's target may be secret, and must not be copied into the output.
   @Test
   void doesNotLeakSymlinkTargetWhenInputIsSwapped() throws Exception {
     Path inputSdist = writeSdist("given", 1, false, "answer = 42\n");

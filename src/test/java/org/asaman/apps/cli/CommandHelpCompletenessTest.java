@@ -15,7 +15,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// No command may lack any of the texts that its help is made of.
+/// Checks that every command's help has a summary, a description, a synopsis, exit codes and option
+/// descriptions.
 class CommandHelpCompletenessTest {
 
   static Stream<CommandSpec> commands() {

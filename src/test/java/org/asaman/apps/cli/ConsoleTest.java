@@ -26,8 +26,8 @@ class ConsoleTest {
   private final PrintStream stream = new PrintStream(out, true, UTF_8);
   private final Console console = new Console(Map.of(), stream, stream);
 
-  /// Controls of both kinds, line ends, marks of direction, what has no width, a lone surrogate,
-  /// spaces and letters that are drawn as nothing.
+  /// The code points include control characters, line breaks, bidirectional marks, a lone
+  /// surrogate, and zero-width or blank characters.
   @ParameterizedTest
   @ValueSource(
       ints = {

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real builds that compile for the processor of this machine.
+/// Tests the warning about wheels compiled with `-march=native`, using real GCC builds.
 final class CpuSpecificBuildDetectionTest {
-  /// Compiles a library and packs it; `LOUD` says whether the log has the command.
+  /// Python code for a build backend that compiles a library with `-march=native`. If the `%s`
+  /// placeholder is `True`, the backend logs the compiler command and omits debug information.
   private static final String MARCH_NATIVE_BACKEND_TEMPLATE =
       """
       import subprocess

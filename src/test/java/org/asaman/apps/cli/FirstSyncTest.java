@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The first runs of `asaman sync` for tiny packages, some of which fail.
+/// Tests the first run of `asaman sync` in a project, including the hints for packages that fail to
+/// build.
 final class FirstSyncTest {
   @TempDir Path tempDir;
   private BuildLockFixture fixture;
@@ -37,7 +38,9 @@ final class FirstSyncTest {
     fixture.writeFile("app/requirements.txt", String.join("", requirementLines));
   }
 
-  /// A release whose backend first runs this code, and that also has a published wheel.
+  /// Publishes an sdist and a wheel, and returns the requirement line with both hashes.
+  ///
+  /// @param backendCode Python code that the sdist's build backend runs before building
   private String publishRelease(String name, String backendCode) {
     return formatPinnedRequirement(
         name, publishSdist(name, backendCode), fixture.publishWheel(name, "1.0"));

@@ -21,7 +21,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/// Every command or option that a message names exists for the commands that can print it.
+/// Checks that the commands and options suggested in asaman's messages really exist.
 class HintsTest {
   private static final Pattern JAVA_LITERAL_OR_COMMENT =
       Pattern.compile(
@@ -34,8 +34,8 @@ class HintsTest {
   private static final String COMMANDS_THAT_BUILD =
       "sync build stress lock bundle verify evidence serve";
 
-  /// Which commands print the messages of a file. The first fit counts; others can come from every
-  /// command that builds.
+  /// Maps a source file pattern to the space-separated commands that can print that file's
+  /// messages. The first matching pattern wins.
   private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
           mapFilesToCommands(
@@ -140,7 +140,8 @@ class HintsTest {
     List<String> errors = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        // Joins the pieces of a sentence.
+        // Merge string literals that are concatenated with `+`, so that each message is checked as
+        // a whole.
         String source =
             Files.readString(file)
                 .replaceAll("(?<!\\\\)\"\\s*\\+\\s*([\\w.()]+\\s*\\+\\s*)?\"(?!\"\")", "");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a build backend answers that wants to do harm.
+/// Tests how asaman handles a build backend with a malicious `get_requires_for_build_wheel` hook.
 final class HostileBuildBackendTest {
   @TempDir Path tempDir;
 

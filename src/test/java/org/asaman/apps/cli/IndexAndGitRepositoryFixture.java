@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 
-/// An index and a code host for the project `tool`. Git maps every https address to a local folder.
+/// A test fixture with a fake package index and Git repositories for a package named `tool`. Git is
+/// configured to map every HTTPS URL to a local directory.
 final class IndexAndGitRepositoryFixture implements AutoCloseable {
   static final String REPOSITORY_URL = "https://code.test/team/tool";
   final RepublishableReleaseFixture releaseFixture;
@@ -74,7 +75,8 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
     return output;
   }
 
-  /// Commits and tags the project's files, and returns the commit.
+  /// Commits the project's files to the repository for `url`, tags the commit, and returns the
+  /// commit hash.
   String commitAndTag(String url, SdistBuilder project, String tag) throws Exception {
     runGit(url, "init", "-b", "main");
     for (var file : project.files().entrySet()) {
@@ -88,7 +90,7 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
     return runGit(url, "rev-parse", "HEAD");
   }
 
-  /// Publishes source distributions, and a wheel that agrees with the last.
+  /// Publishes an sdist for each project, and one wheel that contains the last project's `tool.py`.
   void publish(SdistBuilder... projects) throws IOException {
     List<RepublishableReleaseFixture.IndexFile> files = new ArrayList<>();
     for (SdistBuilder project : projects) {

@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each test puts together the files that a killed sync leaves, from those before and after a whole
-/// sync. The next sync must then give the files of the whole one.
+/// Tests that `asaman sync` recovers after being killed. Each test recreates a partly updated
+/// project, and checks that the next sync gives the same files as an uninterrupted sync.
 final class InterruptedSyncTest {
   private static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `asaman lock`, and builds from locks, with the real uv and sandbox and an index on this machine.
+/// Tests `asaman lock` and builds from its lock files, using the real uv, the real sandbox and a
+/// fake local index.
 final class LockCommandTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
@@ -36,7 +37,8 @@ final class LockCommandTest {
     fixture.close();
   }
 
-  /// Needs `tool` as its source says and `lib` as its backend says.
+  /// Publishes the `demo` sdist with two build requirements: `tool` in `pyproject.toml`, and `lib`
+  /// from the backend's `get_requires_for_build_wheel` hook.
   private Path publishDemoSdist() {
     return fixture.publishSdist(
         new SdistBuilder("demo", "1.0")

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The user's files decide what a wheel is rebuilt from, whatever its record says.
+/// Tests that `asaman verify` takes the inputs of a rebuild from the user's lock file and settings,
+/// even if the wheel's build record lists different inputs.
 final class LockOverridesBuildRecordTest {
   private static final String PATCH_SETTINGS =
       "[tool.asaman.packages.demo]\npatches = ['fix.patch']\n";

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// asaman's lock cannot give a build another file of a build tool than the settings allow.
+/// Tests that a tampered build lock file cannot select a build tool distribution that the project's
+/// settings forbid.
 final class LockedBuildToolValidationTest {
   private static final String SET_NO_BINARY_SCRIPT =
       "echo 'no-binary-package = [\"tool\"]' > uv.toml";
@@ -29,7 +30,11 @@ final class LockedBuildToolValidationTest {
     fixture.close();
   }
 
-  /// Commits the honest settings, and then takes the lock and the hashes that other settings give.
+  /// Commits a synced project, and then replaces its lock file and wheel hashes with ones generated
+  /// from different settings.
+  ///
+  /// @param settingsScript a shell script that writes the committed settings
+  /// @param tamperScript a shell script that changes the settings for the forged lock file
   private void forgeLockFile(String settingsScript, String tamperScript) throws Exception {
     fixture.runShell(settingsScript + "; rm " + VERIFIED_REQUIREMENTS);
     assertExitCode(0, fixture.sync());

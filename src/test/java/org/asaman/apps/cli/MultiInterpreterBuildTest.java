@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// One run for several interpreters: here the second is a virtual environment of the first.
+/// Tests builds with several `--python` options. A virtual environment of `python3` serves as the
+/// second interpreter.
 final class MultiInterpreterBuildTest {
   @TempDir static Path sharedTempDir;
   @TempDir Path tempDir;
@@ -59,7 +60,8 @@ final class MultiInterpreterBuildTest {
     return new CommandResult(exitCode, out.toString(UTF_8), err.toString(UTF_8));
   }
 
-  /// The sdist makes another wheel each time that it is built.
+  /// The build writes random bytes into the wheel, so equal hashes prove that the wheel was built
+  /// only once.
   @Test
   void buildsPureWheelOnceForAllInterpreters() throws IOException {
     Path sdist =
@@ -111,7 +113,8 @@ final class MultiInterpreterBuildTest {
     assertThat(result.err()).contains("--python is given several times");
   }
 
-  /// The backend makes another sdist each time.
+  /// The build backend writes random bytes into the sdist, so creating the sdist a second time
+  /// changes its hash.
   @Test
   void buildsAllReleaseWheelsFromSameSdist() throws IOException {
     String project =

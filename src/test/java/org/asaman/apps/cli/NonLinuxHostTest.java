@@ -15,8 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The whole program where it believes to run on another system, without the programs that only
-/// Linux has.
+/// Simulates macOS by running asaman with a fake `os.name` and only `python3` on `PATH`.
 class NonLinuxHostTest {
   @TempDir Path tempDir;
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `asaman verify wheels` compiles no package that `only-binary` names, unless the user asks for
-/// it.
+/// Tests that `asaman verify wheels` does not compile packages listed in `only-binary`, unless an
+/// option such as `--machine-code` requires a rebuild.
 final class OnlyBinaryMachineCodeExemptionTest {
   private static final String WHEEL_FILE_NAME = "fast-1.0-py3-none-manylinux2014_x86_64.whl";
   private static final String FAKE_ELF_CONTENT = "\177ELF" + "\0".repeat(100);
@@ -41,8 +41,8 @@ final class OnlyBinaryMachineCodeExemptionTest {
     fixture.close();
   }
 
-  /// Syncs a published wheel with these changes. Its sdist does not build, as no index has its
-  /// backend.
+  /// Publishes a wheel with the given files added or replaced, and runs `asaman sync`. Any attempt
+  /// to rebuild the wheel fails, because the fake index has no setuptools.
   private void publishAndSync(Map<String, String> changedFiles) throws IOException {
     fixture = new BuildLockFixture(tempDir);
     SdistBuilder source =

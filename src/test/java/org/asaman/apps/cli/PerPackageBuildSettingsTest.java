@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Settings of single packages, in real builds.
+/// Tests the `[packages.NAME]` settings of `asaman.toml` with real builds.
 final class PerPackageBuildSettingsTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
@@ -38,7 +38,8 @@ final class PerPackageBuildSettingsTest {
     fixture.close();
   }
 
-  /// Runs Python when the wheel is built, in the folder that is built.
+  /// Publishes the `demo` sdist and pins it in `requirements.txt`. The sdist's `build_wheel` hook
+  /// first runs `pythonCode` in the source directory.
   private void publishDemoSdist(String pythonCode) {
     String indentedCode = pythonCode.indent(4).stripTrailing();
     fixture.writeRequirements(

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
 
-/// An old pip, the newest pip and uv, which install wheels from the index of a
-/// [RepublishableReleaseFixture].
+/// Installs wheels from the fake index of a [RepublishableReleaseFixture] with three real
+/// installers: an old pip, the latest pip and uv.
 final class PipAndUvInstallerFixture implements AutoCloseable {
   private final RepublishableReleaseFixture releaseFixture;
   private final Path directory;
@@ -91,7 +91,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return builder;
   }
 
-  /// Installs a requirements file or `uv.lock`, and returns the folder of each installer.
+  /// Installs a requirements file with every installer, or a `uv.lock` with uv only. Returns the
+  /// installation directories, keyed by installer name.
   private Map<String, Path> install(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
     Map<String, Path> targets = new TreeMap<>();
@@ -139,8 +140,9 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return targets;
   }
 
-  /// Every file and folder that each installer writes, dependencies included. Metadata counts by
-  /// what the installer makes of it, and all else by its bytes.
+  /// Installs the dependencies and maps each installed path to its file mode and SHA-256 hash.
+  /// Directories and `.dist-info` files get no hash, because metadata matters only through its
+  /// effect on the installation.
   Map<String, String> installAndSnapshot(Path dependencyFile)
       throws IOException, InterruptedException {
     Map<String, String> snapshot = new TreeMap<>();
@@ -159,7 +161,7 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return snapshot;
   }
 
-  /// The installers that install the marked module.
+  /// Runs the installers and returns the names of the ones that installed the tampered `tool.py`.
   List<String> findInstallersOfTamperedModule(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
     List<String> installerNames = new ArrayList<>();

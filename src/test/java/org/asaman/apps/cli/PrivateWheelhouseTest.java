@@ -20,7 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A project whose wheels lie on a server that wants a token in the query.
+/// Tests `--wheels-from` with a private wheel server whose URL has an access token in the query
+/// string.
 final class PrivateWheelhouseTest {
   private static final String SECRET = "made-up";
   private static final String TOKEN_QUERY = "id=me@example.org&sig=" + SECRET + "%2B";
@@ -56,7 +57,8 @@ final class PrivateWheelhouseTest {
     }
   }
 
-  /// Syncs with another cache than the one that built the wheels.
+  /// Runs `asaman sync` with a separate cache, so that the wheels built during setup cannot be
+  /// reused.
   private Commands.Result sync(String... options) {
     return fixture.buildFixture.runWithCache(
         "empty",
@@ -134,7 +136,8 @@ final class PrivateWheelhouseTest {
     assertExitCode(0, sync("--no-build"), "3 fetched");
     assertThat(server.requests()).allMatch(request -> TOKEN_QUERY.equals(request.query()));
 
-    // The action puts the Markdown into the summary of its job.
+    // Markdown must hide the token too, because the GitHub Action publishes that report as the job
+    // summary.
     for (String format : new String[] {"text", "markdown", "sarif"}) {
       Commands.Result result =
           fixture.buildFixture.run(

@@ -26,14 +26,16 @@ import org.asaman.testing.Suspect;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A folder, and an index that hosts a wheel beside the sdist that it was built of.
+/// A test fixture for `asaman verify`. The fixture puts an sdist on a fake index and builds its
+/// wheel, which tests can tamper with and publish.
 final class PublishedWheelFixture implements AutoCloseable {
   static final String WHEEL_FILE_NAME = "tool-1.0-py3-none-any.whl";
   static final String DIST_INFO_DIR = "tool-1.0.dist-info/";
   static final String NATIVE_MODULE_PATH = "tool/_fast.cpython-311-x86_64-linux-gnu.so";
   static final String BYTECODE_PATH = "tool/core.pyc";
 
-  /// What is in the wheel beside `tool/__init__.py`.
+  /// Python code for the build backend that adds sample modules, data, binaries and entry points to
+  /// the wheel.
   private static final String EXTRA_FILES_SCRIPT =
       """
       files["tool/core.py"] = "def pay(amount):\\n    return amount\\n"
@@ -78,18 +80,18 @@ final class PublishedWheelFixture implements AutoCloseable {
     return new CommandLineRunner("asaman", new Console(environment, out, err)).run(arguments);
   }
 
-  /// The wheel as its backend wrote it.
+  /// Returns a copy of the wheel's bytes, exactly as the build backend wrote them.
   byte[] originalWheel() {
     return originalWheel.clone();
   }
 
-  /// Hosts a wheel from now on.
+  /// Adds the wheel to the fake index, and returns this fixture.
   PublishedWheelFixture publishWheel(byte[] wheel) {
     index.add("tool", WHEEL_FILE_NAME, wheel, UPLOAD_METADATA);
     return this;
   }
 
-  /// Writes a wheel into a folder beside the hosted one.
+  /// Writes the wheel to a local file without publishing it, and returns the file's path.
   Path writeLocalWheel(byte[] wheel) {
     try {
       return Files.write(
@@ -103,7 +105,8 @@ final class PublishedWheelFixture implements AutoCloseable {
     return commands.run(arguments);
   }
 
-  /// Runs `asaman verify` with one interpreter, and has it tell all.
+  /// Runs `asaman verify -v` with the `python3` on `PATH`. Use [#readResults] to read the JSON
+  /// report afterwards.
   Commands.Result verify(String... arguments) {
     String[] allArguments = new String[arguments.length + 8];
     allArguments[0] = "verify";
@@ -119,7 +122,8 @@ final class PublishedWheelFixture implements AutoCloseable {
     return run(allArguments);
   }
 
-  /// The interpreter by its path: then no others are looked for.
+  /// Returns the path of the first `python3` on `PATH`. Passing a path to `--python` stops asaman
+  /// from searching for other interpreters.
   static String findPython() {
     for (String pathEntry : System.getenv("PATH").split(":")) {
       Path python = Path.of(pathEntry, "python3");
@@ -130,7 +134,7 @@ final class PublishedWheelFixture implements AutoCloseable {
     throw new IllegalStateException("no python3 on PATH");
   }
 
-  /// Writes the files of the wheel to where an installer would.
+  /// Simulates an installation by extracting the original wheel into `sitePackages`.
   void install(Path sitePackages) throws IOException {
     for (Map.Entry<String, byte[]> file : readWheelFiles().entrySet()) {
       Path target = sitePackages.resolve(file.getKey());
@@ -139,7 +143,7 @@ final class PublishedWheelFixture implements AutoCloseable {
     }
   }
 
-  /// The one result of the last run.
+  /// Returns the first wheel's entry in the JSON report of the last [#verify] call.
   JsonNode readFirstResult() {
     return readResults().path(0);
   }
@@ -154,12 +158,13 @@ final class PublishedWheelFixture implements AutoCloseable {
     }
   }
 
-  /// What is done to the files of a wheel.
+  /// An in-place edit of a wheel's files, which are given as a map from path to content.
   interface WheelEdit {
     void applyTo(Map<String, byte[]> files);
   }
 
-  /// The wheel with a change, its RECORD forged to fit.
+  /// Returns a copy of the wheel with the edit applied and `RECORD` updated to match the edited
+  /// files.
   byte[] tamperAndUpdateRecord(WheelEdit edit) {
     Map<String, byte[]> files = readWheelFiles();
     edit.applyTo(files);
@@ -167,7 +172,7 @@ final class PublishedWheelFixture implements AutoCloseable {
     return zip(files);
   }
 
-  /// The wheel with a change that its RECORD does not know.
+  /// Returns a copy of the wheel with the edit applied, without updating the hashes in `RECORD`.
   byte[] tamperWithoutUpdatingRecord(WheelEdit edit) {
     Map<String, byte[]> files = readWheelFiles();
     edit.applyTo(files);

@@ -215,7 +215,8 @@ final class QuickVerifyTest {
   @CsvSource({"42, 1, 0", "42, 2, 1", "43, 2, 1"})
   void countsSignedRebuildsButNotQuickCheckTowardQuorum(int answer, int quorum, int exitCode)
       throws IOException {
-    // With 42 only a rebuild explains the wheel. With 43 it is traced, and a rebuild differs.
+    // The sdist's `tool.py` says `answer = 43`, but a build generates `answer = 42`. So a wheel
+    // with 42 matches only the rebuild, and a wheel with 43 matches only the sdist.
     String module = "answer = " + answer + "\n";
     IndexFile sdist =
         fixture.createSdist(new SdistBuilder("tool", "1.0").file("tool.py", "answer = 43\n"));

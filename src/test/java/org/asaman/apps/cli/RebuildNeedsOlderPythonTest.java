@@ -15,13 +15,15 @@ import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// python-dateutil 2.8.2 was built with a setuptools that cannot run on Python 3.12.
+/// Tests verification of a wheel whose build tools need an older Python. For example,
+/// python-dateutil 2.8.2 was built with a setuptools version that cannot run on Python 3.12.
 class RebuildNeedsOlderPythonTest {
   @Test
   void reportsUnknownWhenBuildToolsNeedOlderPython(@TempDir Path tempDir) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     try (FakeIndex index = new FakeIndex()) {
-      // The old tool fails on this Python, and the new one generates another line.
+      // Version 1 of the build tool `maker` fails to import. Version 2 runs, but generates code
+      // that differs from the published wheel.
       index.add(
           "maker",
           "maker-1-py3-none-any.whl",

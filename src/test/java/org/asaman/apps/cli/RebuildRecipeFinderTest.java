@@ -17,7 +17,8 @@ final class RebuildRecipeFinderTest {
   private static final Map<String, Object> UPLOAD_METADATA =
       Map.of("upload-time", "2024-03-01T00:00:00Z", "core-metadata", false);
 
-  /// Copies the wheel that the installed setuptools brings.
+  /// Python code for a build backend that copies a prebuilt wheel out of the fake setuptools
+  /// package. The output therefore depends on which setuptools version is installed.
   private static final String BACKEND_SCRIPT =
       """
       import os, shutil, setuptools

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The second try goes to the recipe that explains what differed in the first.
+/// Tests that `asaman verify` uses the differences found in its first rebuild to choose the build
+/// settings for the second attempt.
 final class RebuildRecipeOrderTest {
   private static final String WHEEL_FILE_NAME = "fast-1.0-py3-none-any.whl";
 

@@ -10,7 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Editors and formatters change the text of the settings, and that changes no generated file.
+/// Tests that reformatting the settings files, such as by sorting keys or changing line endings,
+/// does not change the files that `asaman sync` generates.
 final class ReformattedSettingsTest {
   private static final String SETTINGS =
       """

@@ -23,15 +23,16 @@ import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// An index whose one project, `tool`, can be published again and again. One store keeps the
-/// builds.
+/// A test fixture with a fake index that hosts one package, `tool`, whose files a test can replace
+/// at any time. All asaman runs share one build cache.
 final class RepublishableReleaseFixture implements AutoCloseable {
   static final String CLEAN_MODULE = "answer = 42\n";
   static final String TAMPERED_MODULE = CLEAN_MODULE + "print('not in the source')\n";
 
-  /// A file on the index.
+  /// A wheel or sdist on the fake index.
   ///
-  /// @param attributes those of its link, such as `data-yanked`
+  /// @param statedHash the SHA-256 hash that the index page lists
+  /// @param attributes extra HTML attributes for the file's link, such as `data-yanked`
   record IndexFile(String name, byte[] content, String statedHash, String attributes) {
     IndexFile(String name, byte[] content) {
       this(name, content, FakeIndex.sha256(content), "");
@@ -59,7 +60,7 @@ final class RepublishableReleaseFixture implements AutoCloseable {
   private final Path directory;
   final Commands commands;
 
-  /// More environment variables for the program.
+  /// Additional environment variables for every asaman command that this fixture runs.
   final Map<String, String> extraEnvironment = new HashMap<>();
 
   RepublishableReleaseFixture(Path directory) throws IOException {
@@ -93,12 +94,15 @@ final class RepublishableReleaseFixture implements AutoCloseable {
     return new IndexFile(file.getFileName().toString(), Files.readAllBytes(file));
   }
 
-  /// Fills in `MINOR` and `MACHINE`.
+  /// Replaces `MINOR` in the template with Python's minor version, and `MACHINE` with the host's
+  /// CPU architecture.
   String expandPlaceholders(String template) {
     return template.replace("MINOR", pythonMinorVersion).replace("MACHINE", architecture);
   }
 
-  /// @param versionAndTags such as `1.0-py3-none-any`
+  /// Creates a wheel whose only module is `tool.py`.
+  ///
+  /// @param versionAndTags the middle of the wheel's file name, such as `1.0-py3-none-any`
   IndexFile createWheel(String versionAndTags, String moduleSource) {
     return createWheel(versionAndTags, Map.of("tool.py", moduleSource));
   }
@@ -138,7 +142,7 @@ final class RepublishableReleaseFixture implements AutoCloseable {
         "tool-" + expandPlaceholders(versionAndTags) + ".whl", PublishedWheelFixture.zip(files));
   }
 
-  /// Replaces what the index lists.
+  /// Replaces the index page of the `tool` package with one that lists exactly the given files.
   void publish(List<IndexFile> files) {
     publish("/simple/", files);
   }
@@ -172,7 +176,10 @@ final class RepublishableReleaseFixture implements AutoCloseable {
             .collect(Collectors.joining("", requirement, "\n")));
   }
 
-  /// @param group empty for a dependency of the project itself
+  /// Creates a project that depends on the `tool` package, and returns the path of its `uv.lock`.
+  ///
+  /// @param group the dependency group that lists `tool`, or an empty string for a regular
+  ///   dependency
   Path writeUvLock(List<IndexFile> wheels, String group, String marker) throws IOException {
     Path lock =
         writeInNewProject(
@@ -231,7 +238,7 @@ final class RepublishableReleaseFixture implements AutoCloseable {
             .toArray(String[]::new));
   }
 
-  /// The results of the last run.
+  /// Returns each wheel's entry in the JSON report of the last [#verify] call.
   List<JsonNode> readResults() {
     return JsonMapper.shared()
         .readTree(directory.resolve("result.json"))

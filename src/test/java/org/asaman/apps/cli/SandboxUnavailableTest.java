@@ -17,11 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands on a machine that cannot make the sandbox.
+/// Tests how commands behave on a machine where no build sandbox can be created.
 final class SandboxUnavailableTest {
   @TempDir Path tempDir;
 
-  /// The limit holds only in the user namespace that the test makes.
+  /// Runs asaman in a subprocess that can neither use Landlock nor create user namespaces. The
+  /// restrictions do not affect the rest of the machine.
   private ChildProcess.ProcessResult runWithoutSandboxSupport(
       BuildLockFixture fixture, String commandLine) throws Exception {
     List<String> command =

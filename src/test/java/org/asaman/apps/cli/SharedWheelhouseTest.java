@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A project whose wheels lie in the folder `place`, and not in git.
+/// Tests a project that fetches its built wheels from a shared directory with `--wheels-from`,
+/// instead of committing them to Git.
 final class SharedWheelhouseTest {
   @TempDir Path tempDir;
   private SyncedProjectFixture fixture;
@@ -38,7 +39,7 @@ final class SharedWheelhouseTest {
     fixture.close();
   }
 
-  /// With an empty cache.
+  /// Runs an asaman command with a new, empty cache, to simulate another developer's machine.
   private Commands.Result runWithEmptyCache(String command, Path target, String... options) {
     return fixture.buildFixture.runWithCache(
         "cache" + nextCacheNumber++,

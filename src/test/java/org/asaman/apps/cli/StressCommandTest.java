@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `asaman stress` on sdists whose backends do on purpose what builds must not do.
+/// Tests `asaman stress` with build backends that deliberately depend on the clock, the CPU count
+/// or other sources of nondeterminism.
 final class StressCommandTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -215,7 +216,8 @@ final class StressCommandTest {
     assertThat(wheels.resolve("suspect-1.0-py3-none-any.whl")).exists();
   }
 
-  /// The backend writes down the branch, as setuptools-scm does. A release does not see it.
+  /// The backend records the Git branch, as setuptools-scm does. A release build hides the branch,
+  /// so `asaman stress` must hide it too in order to get the same hashes.
   @Test
   void producesSameHashesAsReleaseBuild() throws Exception {
     Path project =

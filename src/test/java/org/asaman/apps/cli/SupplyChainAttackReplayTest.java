@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Replays how real projects were taken over, with a harmless marker.
+/// Replays techniques from real supply chain attacks with a harmless payload, and checks that
+/// `asaman verify --repository` detects each one.
 final class SupplyChainAttackReplayTest {
   @TempDir Path tempDir;
   private IndexAndGitRepositoryFixture fixture;

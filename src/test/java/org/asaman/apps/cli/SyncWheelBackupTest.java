@@ -13,7 +13,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A sync keeps a copy of each wheel that it deletes or replaces.
+/// Tests that `asaman sync` backs up a wheel before deleting it, unless Git can restore the wheel.
 final class SyncWheelBackupTest {
   private static final Pattern BACKUP_MESSAGE =
       Pattern.compile("saved a copy of \\S+\\s+as\\s+(\\S+)");
@@ -37,7 +37,7 @@ final class SyncWheelBackupTest {
         List<Path> backups = removeDemoAndSync(fixture);
         assertThat(backups).as(script).hasSize(1);
         assertThat(backups.getFirst()).hasBinaryContent(content);
-        // The next sync must not rely on this damaged copy.
+        // Corrupt the backup, to check that the next sync does not reuse a damaged file.
         Files.write(backups.getFirst(), new byte[content.length]);
       }
     }
@@ -61,7 +61,8 @@ final class SyncWheelBackupTest {
     assertThat(backup).hasContent("edited");
   }
 
-  /// Syncs without `demo`, and returns the copies that the output names.
+  /// Removes `demo` from the requirements, runs `asaman sync`, and returns the backup paths that
+  /// the command prints.
   private static List<Path> removeDemoAndSync(SyncedProjectFixture fixture) throws Exception {
     fixture.runShell("sed -i /^demo/d requirements.txt");
     String output = assertExitCode(0, fixture.sync());

@@ -20,7 +20,8 @@ import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
-/// A synced and committed project of tiny packages, built with this machine's Python.
+/// A test project with three tiny dependencies, on which `asaman sync` has already run. The project
+/// and its generated files are committed to Git.
 final class SyncedProjectFixture implements AutoCloseable {
   static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
   static final String VERIFIED_REQUIREMENTS = "verified-requirements.txt";
@@ -29,8 +30,11 @@ final class SyncedProjectFixture implements AutoCloseable {
   final BuildLockFixture buildFixture;
   final Path projectDir;
 
-  /// `demo` also has a published wheel, which differs from its source. `closed` has no source. The
-  /// build of `demo` copies the module of `tool`, whose wheel differs from its sdist too.
+  /// Creates a project that builds the packages `demo` and `other` from source, and downloads the
+  /// wheel-only package `closed`.
+  ///
+  /// The published wheels of `demo` and of its build requirement `tool` differ from their sdists.
+  /// The build of `demo` embeds `tool`'s module, so tests can tell which distributions were used.
   SyncedProjectFixture(Path directory) throws Exception {
     this(directory, false);
   }
@@ -75,7 +79,7 @@ final class SyncedProjectFixture implements AutoCloseable {
     commit();
   }
 
-  /// Commits all files, as the state that [#reset] goes back to.
+  /// Commits all project files. [#reset] restores this commit.
   void commit() throws Exception {
     runShell("git add -A; git commit -q --allow-empty -m honest; git tag -f honest");
   }
@@ -89,6 +93,8 @@ final class SyncedProjectFixture implements AutoCloseable {
         + "\n";
   }
 
+  /// Asserts the exit code and that the output contains each expected text. Returns stdout followed
+  /// by stderr.
   static String assertExitCode(
       int expectedExitCode, Commands.Result result, String... expectedTexts) {
     assertThat(result.exitCode()).as("%s", result).isEqualTo(expectedExitCode);
@@ -118,7 +124,7 @@ final class SyncedProjectFixture implements AutoCloseable {
     return Files.readString(projectDir.resolve(name));
   }
 
-  /// Runs a script in the project, and says whether it ended well.
+  /// Runs a Bash script in the project directory, and returns true if the script exits with 0.
   boolean tryRunShell(String script) throws Exception {
     return new ChildProcess(
                 List.of("bash", "-ec", script),
@@ -139,8 +145,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     runShell("rm -rf wheels; git clean -qfdx; git checkout -qfB main honest");
   }
 
-  /// Syncs another source of `demo`, with a marker. It keeps the generated files in `../marked`,
-  /// with that source.
+  /// Syncs the project with a tampered `demo` sdist that contains `MARKER = 1`. Saves the result
+  /// and that sdist in `../marked`, and then resets the project.
   void createTamperedCopy() throws Exception {
     Path sdist =
         new SdistBuilder("demo", "1.0")
@@ -155,8 +161,11 @@ final class SyncedProjectFixture implements AutoCloseable {
     reset();
   }
 
-  /// Syncs with other settings, and keeps the generated files in `../NAME`. Their lock claims the
-  /// installer's settings of the honest one, so only its pins give it away.
+  /// Runs a shell script that changes the settings, syncs, saves the result in `../<copyName>`, and
+  /// resets the project.
+  ///
+  /// The copy's lock file is forged to list the original installer settings, so only its locked
+  /// requirements reveal the change.
   void createCopyWithOtherSettings(String copyName, String settingsScript) throws Exception {
     Pattern settingsPattern = Pattern.compile("(?s)installer-settings = \\[\n.*?\n]\n");
     String originalSettings =
@@ -181,8 +190,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     reset();
   }
 
-  /// Puts an edited lock in place, with the wheels and the verified file that it gives. If a sync
-  /// refuses that lock, the committed ones stay.
+  /// Writes the given lock file and regenerates the wheels and `verified-requirements.txt` from it.
+  /// If the sync fails, restores all committed files except the lock file.
   void syncFromLock(String lockText) throws Exception {
     write(LOCK_FILE, lockText);
     runShell("rm -f wheels/*.whl* " + VERIFIED_REQUIREMENTS);
@@ -192,7 +201,7 @@ final class SyncedProjectFixture implements AutoCloseable {
     write(LOCK_FILE, lockText);
   }
 
-  /// Runs `asaman-generate` for the project.
+  /// Runs `asaman-generate` on the project's `requirements.txt`.
   Commands.Result generate(String... options) {
     return runWithoutCache(
         "asaman-generate",
@@ -201,7 +210,7 @@ final class SyncedProjectFixture implements AutoCloseable {
             .toArray(String[]::new));
   }
 
-  /// Runs a command that has no option `--cache-dir`.
+  /// Runs a command without adding `--cache-dir`, for commands that do not accept that option.
   Commands.Result runWithoutCache(String program, String... commandLine) {
     return new Commands(
             buildFixture.directory,
@@ -211,8 +220,9 @@ final class SyncedProjectFixture implements AutoCloseable {
         .runWithoutStore(commandLine);
   }
 
-  /// Puts the marked wheel in the honest one's place, with its hash in the honest record and the
-  /// verified file.
+  /// Returns a shell script that replaces the `demo` wheel with the one from [#createTamperedCopy].
+  /// The script also updates the wheel's hash in the build record and in
+  /// `verified-requirements.txt`.
   String createWheelForgeryScript() throws IOException {
     String originalWheel = findDemoWheel(".");
     String tamperedWheel = "../marked/" + findDemoWheel("../marked");
@@ -225,8 +235,9 @@ final class SyncedProjectFixture implements AutoCloseable {
             VERIFIED_REQUIREMENTS);
   }
 
-  /// Returns the path of `demo`'s wheel in the project or a copy of it. An automatic tag changes
-  /// it.
+  /// Returns the relative path of the `demo` wheel, whose name may include a generated build tag.
+  ///
+  /// @param project `.` for this project, or the relative path of a copy
   String findDemoWheel(String project) throws IOException {
     try (var wheels =
         Files.newDirectoryStream(projectDir.resolve(project).resolve("wheels"), "demo-*.whl")) {

@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Changes any field of a record, and any line of a lock. `-Dseed=N` and `-Dcases=N` choose the
-/// cases.
+/// Mutates build records and lock files at random, and checks that no mutation gets a tampered
+/// wheel accepted. Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class TamperedBuildInputsPropertyTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int CASE_COUNT = Integer.getInteger("cases", 40);
@@ -45,7 +45,8 @@ final class TamperedBuildInputsPropertyTest {
     fixture.close();
   }
 
-  /// Builds with one more tool, a forbidden version, a variable, a config setting and a patch.
+  /// Returns five builds that each use one unauthorized input: an extra build tool, a forbidden
+  /// tool version, an environment variable, a config setting or a patch.
   private List<BuildArtifacts> createTamperedBuilds() throws IOException {
     return List.of(
         fixture.buildWithTools("tool", "lib", "helper"),
@@ -66,7 +67,8 @@ final class TamperedBuildInputsPropertyTest {
       ObjectNode record = cleanBuild.record().deepCopy();
       setField(record, field, mutateValue(record.at(field)));
       fixture.copyIntoProject(cleanBuild.wheel(), record);
-      // The rest describes the builder's machine, or repeats what a hash says.
+      // Edits to the fields excluded here may pass, because those fields only describe the
+      // builder's machine or are already covered by a hash.
       boolean mustFail =
           field.toString().matches("/inputs/(?!python|toolchain|sdist/size|.*/from).*");
       assertThat(fixture.verify().exitCode())
@@ -136,7 +138,8 @@ final class TamperedBuildInputsPropertyTest {
     assertThat(successfulBuildCount).isBetween(2, locks.size() - builds.size());
   }
 
-  /// Deletes a line, changes one of its values, or takes a line of the same kind from another lock.
+  /// Returns the lock file with one line mutated at random. The line may be blanked, have a value
+  /// changed, or be replaced or followed by a similar line from `candidateLines`.
   private String mutateLockLine(String lock, int lineIndex, List<String> candidateLines) {
     List<String> lines = new ArrayList<>(lock.lines().toList());
     String line = lines.get(lineIndex);

@@ -19,13 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Wheels that somebody changed after they were built, as files and as what the index hosts.
+/// Tests that `asaman verify` detects wheels modified after the build, both as local files and on
+/// the index.
 final class TamperedWheelTest {
   private static final String DIST_INFO_DIR = PublishedWheelFixture.DIST_INFO_DIR;
 
   @TempDir static Path tempDir;
 
-  /// One for all tests: what is built of the sdist is the same for each.
+  /// The fixture that all tests share, so that builds of the sdist are cached between tests.
   private static PublishedWheelFixture fixture;
 
   @BeforeAll
@@ -38,16 +39,17 @@ final class TamperedWheelTest {
     fixture.close();
   }
 
-  /// A way to tamper, and how it must show: what comes first.
+  /// A modification of a wheel, and the finding that the report must list first.
   ///
-  /// @param updatesRecord whether RECORD is made to fit
+  /// @param updatesRecord whether the wheel's `RECORD` file is updated to hide the modification
   record TamperingCase(
       String name,
       PublishedWheelFixture.WheelEdit edit,
       boolean updatesRecord,
       String expectedPath,
       String expectedCategory) {
-    /// A text that only describes the package changes nothing that is installed.
+    /// Returns true if the edit changes only descriptive metadata, such as the summary, so that
+    /// verification should still pass.
     boolean isHarmless() {
       return expectedCategory.equals("metadata");
     }
@@ -78,7 +80,8 @@ final class TamperedWheelTest {
     return new TamperingCase(name, files -> put(files, path, text), true, path, "not-in-sdist");
   }
 
-  /// The module that the wheel has, without every other line, and with one more.
+  /// Returns a tampered `tool/long.py`: every second line of the original from `firstLine` on,
+  /// followed by one malicious line.
   private static String dropLinesAndInjectCode(int firstLine) {
     StringBuilder text = new StringBuilder();
     for (int n = firstLine; n < 300; n += 2) {

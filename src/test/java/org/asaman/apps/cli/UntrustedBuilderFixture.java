@@ -18,8 +18,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A user's project, and a builder who may use other inputs. The wheel of `demo` lists all that its
-/// build saw.
+/// A test fixture that simulates an untrusted party building a project's wheel with different
+/// inputs.
+///
+/// The `demo` package writes its build tools and settings into its wheel, so different inputs give
+/// different wheels.
 final class UntrustedBuilderFixture implements AutoCloseable {
   static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
   static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
@@ -78,10 +81,12 @@ final class UntrustedBuilderFixture implements AutoCloseable {
         Map.of("upload-time", "2024-02-01T00:00:00Z", "core-metadata", false));
   }
 
-  /// What a builder hands over.
+  /// The output of one build: the text of the lock file, the wheel, and the wheel's JSON build
+  /// record.
   record BuildArtifacts(String lock, Path wheel, ObjectNode record) {}
 
-  /// Locks and builds in another folder, with this `pyproject.toml`.
+  /// Locks and builds `demo` in a separate directory, using `settings` as the content of
+  /// `pyproject.toml`.
   BuildArtifacts buildWithSettings(String settings) throws IOException {
     Path builderDir = Files.createTempDirectory(buildFixture.directory, "builder");
     Files.writeString(builderDir.resolve("pyproject.toml"), settings);
@@ -97,7 +102,8 @@ final class UntrustedBuilderFixture implements AutoCloseable {
         (ObjectNode) JSON.readTree(builderDir.resolve(DEMO_BUILD_RECORD)));
   }
 
-  /// The same with other tools, and without a trace of the setting that chose them.
+  /// Builds `demo` with the given build requirements. Then forges the lock file and the build
+  /// record to hide that the sdist's requirements were overridden.
   BuildArtifacts buildWithTools(String... tools) throws IOException {
     BuildArtifacts artifacts =
         buildWithSettings(

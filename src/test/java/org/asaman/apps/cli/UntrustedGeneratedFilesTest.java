@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// In a synced project, no command believes a build record, or a file that the verified file lacks.
+/// Tests that commands in a project managed by `asaman sync` trust neither build records nor wheels
+/// that `verified-requirements.txt` does not list.
 final class UntrustedGeneratedFilesTest {
   private static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
   private static final String REMOVE_WHEEL_COMMENTS_SCRIPT =
@@ -57,7 +58,8 @@ final class UntrustedGeneratedFilesTest {
     return fixture.read("../part.txt");
   }
 
-  /// The output of the commands that need no wheel file.
+  /// Returns the outputs of `asaman-generate` and `asaman affected`, which both work without the
+  /// wheel files.
   private static List<String> collectListings() throws IOException {
     Commands.Result affectedResult = runAffected("tool<2", "wheels");
     assertExitCode(1, affectedResult, "built with tool 1.0");
@@ -238,7 +240,8 @@ final class UntrustedGeneratedFilesTest {
         GIT_IGNORE_WHEELS_SCRIPT + "; cp wheels/*.whl " + oldWheelsDir + "; " + updateScript);
     assertExitCode(0, fixture.sync());
     fixture.runShell("git commit -qam update; rm wheels/*.whl*; cp " + oldWheelsDir + "/* wheels");
-    // An empty cache does not know which wheels earlier syncs wrote.
+    // Use an empty cache, so that asaman has no cached record of the wheels that earlier syncs
+    // wrote.
     String cache = oldWheelsDir.resolve("cache").toString();
     String wheels = fixture.projectDir.resolve("wheels").toString();
     assertThat(

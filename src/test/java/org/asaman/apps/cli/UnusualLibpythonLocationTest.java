@@ -17,10 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Builds with real Pythons that are linked from the system's libpython, in unusual places.
+/// Tests builds with a Python interpreter whose `libpython` is outside the system's library
+/// directories.
 final class UnusualLibpythonLocationTest {
-  /// Installs a Python to `real`, with the link `links/python` to it, and makes environments of it.
-  /// `$1` ends the name of its libpython: with 1.0, the system has a library of the same name.
+  /// A shell script that installs a Python with a private copy of `libpython` in `real/`, and
+  /// creates symlinks, a virtual environment and a shim for that Python.
+  ///
+  /// `$1` is the library's version suffix, where `1.0` gives the same name as the system's library.
+  /// `$2` is an optional rpath.
   private static final String INSTALL_PYTHON_SCRIPT =
       """
       v=$(python3 -c 'import sysconfig; print(sysconfig.get_python_version())')

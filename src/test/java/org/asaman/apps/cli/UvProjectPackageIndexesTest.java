@@ -21,7 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands in projects that the real uv locked against a public and a private index.
+/// Tests which index asaman queries for each package in a uv project that has both a public and a
+/// private index.
 class UvProjectPackageIndexesTest {
   private static final Map<String, Object> UPLOAD_METADATA =
       Map.of("upload-time", "2015-01-01T00:00:00Z", "core-metadata", false);
@@ -145,7 +146,7 @@ class UvProjectPackageIndexesTest {
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
   }
 
-  /// Builds a package whose build requires `back`.
+  /// Runs `asaman build` on an sdist that has a package named `back` as its build requirement.
   private Commands.Result build(String... options) throws IOException {
     Path sdist = new Suspect("needy", "pass").requiring("back", tempDir);
     Path file = Files.writeString(tempDir.resolve("app/requirements.txt"), sdist.toString());

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// If a real installer takes a marked wheel, `verify` fails. Without a marked wheel it passes.
+/// Compares `asaman verify` with the real pip and uv on random releases. Verification must fail if
+/// any installer picks a tampered wheel, and must pass if no wheel is tampered.
 ///
-/// `-Dcases=500` runs more cases, and `-Dseed=N` sets the seed of the first.
+/// Set the number of cases with `-Dcases=N` and the first seed with `-Dseed=N`.
 class VerifyAgainstPipAndUvPropertyTest {
   private static final List<String> WHEEL_TAGS =
       List.of(

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `verify` checks every wheel that an installer could take, against the source that is locked.
+/// Tests that `asaman verify` compares every wheel that pip or uv could select with the locked
+/// sdist.
 class VerifyAllInstallableWheelsTest {
   private static final String PURE_VERSION_AND_TAG = "1.0-py3-none-any";
   private static final String POSIX_MARKER = "os_name == 'posix'";
@@ -135,7 +136,8 @@ class VerifyAllInstallableWheelsTest {
         tamperedWheel);
   }
 
-  /// The files of a native wheel, compiled with other options than the rebuild uses.
+  /// Returns the files of a wheel with a C extension, compiled with different options than asaman's
+  /// rebuild uses.
   private static Map<String, String> compileNativeWheelFiles() throws Exception {
     Files.writeString(tempDir.resolve("_fast.c"), C_SOURCE);
     Process gcc =
@@ -150,7 +152,7 @@ class VerifyAllInstallableWheelsTest {
         Files.readString(tempDir.resolve("_fast.so"), ISO_8859_1));
   }
 
-  /// A source whose build always adds an extension module.
+  /// Returns an sdist whose build always compiles a C extension module.
   private static IndexFile createNativeSdist() throws IOException {
     return fixture.createSdist(
         new SdistBuilder("tool", "1.0")

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// `asaman verify` with an index of this machine; tampered and recorded wheels have tests of their
-/// own.
+/// Tests `asaman verify` against a fake local index. See also [TamperedWheelTest] and
+/// [VerifyWheelWithBuildRecordTest].
 final class VerifyCommandTest {
   @TempDir Path tempDir;
 
@@ -38,7 +38,7 @@ final class VerifyCommandTest {
     fixture.close();
   }
 
-  /// The wheel as if it had been built two days later.
+  /// Returns a copy of the wheel with every ZIP timestamp moved two days later.
   private static byte[] shiftTimestamps(byte[] wheel) {
     byte[] copy = wheel.clone();
     for (int i = 0; i + 4 <= copy.length; i++) {
@@ -117,7 +117,8 @@ final class VerifyCommandTest {
         .contains("tool 1.0 was published by nobody that the index names, the release before by");
   }
 
-  /// Builders may have signed the one, and an installer may take the other.
+  /// An index can list a SHA-256 and a SHA-512 that belong to different files. Trusted builders
+  /// could then have signed one file while pip installs the other.
   @Test
   void rejectsWheelWhenIndexListsInconsistentHashes() throws IOException {
     String correctHash = FakeIndex.sha256(fixture.originalWheel());
@@ -146,7 +147,8 @@ final class VerifyCommandTest {
     assertThat(result.out()).contains("hash mismatch");
   }
 
-  /// The index may have it as a wheel for another system, which nobody looks at.
+  /// A locked hash must match both the content and the file name. Otherwise the index could list
+  /// the file as a wheel for another platform, which verification skips.
   @Test
   void rejectsLockedHashThatIndexListsUnderOtherFileName() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
@@ -158,7 +160,8 @@ final class VerifyCommandTest {
     assertThat(failedRun.out()).contains("which the index has for no tool-1.0-py2-none-any.whl");
   }
 
-  /// Verifies a lock that lists one file.
+  /// Writes a `pylock.toml` that lists one wheel with the given name and hash, and runs `asaman
+  /// verify` on it.
   private Result verifyPylockWithWheel(String fileName, String sha256) throws IOException {
     String text =
         """

@@ -14,7 +14,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `asaman verify` on what `python -m venv` installs. Debian patches that pip, so no index has it.
+/// Tests `asaman verify` on a new virtual environment. Debian patches the pip that `python -m venv`
+/// installs, so that pip matches no wheel on any index.
 final class VerifyFreshVenvTest {
   @TempDir Path tempDir;
 

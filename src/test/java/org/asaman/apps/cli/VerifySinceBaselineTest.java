@@ -92,7 +92,8 @@ class VerifySinceBaselineTest {
   private String wheelHash = "";
   private String lastOutput = "";
 
-  /// Without a source distribution, each wheel that is checked is `unknown`, and nothing is built.
+  /// Publishes a wheel without an sdist. No test therefore runs a build, and every wheel that gets
+  /// checked is reported as `unknown`.
   @BeforeEach
   void setUp() {
     System.setProperty("asaman.uv", Needed.uv().toString());

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `asaman verify wheels` in a synced project.
+/// Tests `asaman verify wheels` in a project whose wheels were created by `asaman sync`.
 final class VerifySyncedWheelsTest {
   private static SyncedProjectFixture fixture;
 
@@ -143,7 +143,8 @@ final class VerifySyncedWheelsTest {
 
   @Test
   void rejectsGeneratedRequirementsWithUtf16Declaration() throws Exception {
-    // Java would read this as big-endian, and Python as little-endian.
+    // Java decodes UTF-16 without a byte order mark as big-endian, and Python as little-endian. So
+    // asaman and pip would read different requirements.
     String encodingDeclaration =
         new String("\0#\n#coding:utf-16,,,".getBytes(UTF_8), StandardCharsets.UTF_16BE);
     Files.writeString(

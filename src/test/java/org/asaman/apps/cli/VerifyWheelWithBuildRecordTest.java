@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// `asaman verify` on wheels with their build records, which may be a stranger's.
+/// Tests `asaman verify` on wheels that come with a `.build.json` build record, which may be
+/// forged.
 final class VerifyWheelWithBuildRecordTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -57,7 +58,7 @@ final class VerifyWheelWithBuildRecordTest {
   void reportsDifferentPythonVersionAsCauseOfMismatch() throws IOException {
     Path wheel = build(new Suspect("clean", "files['x.txt'] = sys.version.split()[0]"));
     Path record = Path.of(wheel + ".build.json");
-    // As if another interpreter and another sandbox had built another wheel.
+    // Simulate a wheel that was built on another machine with Python 3.99.0.
     Path otherWheel = build(new Suspect("clean", "files['x.txt'] = '3.99.0'"));
     String editedRecord =
         Files.readString(record, UTF_8)
@@ -92,7 +93,7 @@ final class VerifyWheelWithBuildRecordTest {
     Files.writeString(record, text.replaceFirst(regex, replacement), UTF_8);
   }
 
-  /// Puts another wheel and its hash into the place of the one that was built.
+  /// Replaces the wheel with a backdoored one, and updates the hash in the build record to match.
   private void tamper(Path wheel) throws IOException {
     Path otherWheel = build(new Suspect("clean", "files['x.txt'] = 'a back door'"));
     Files.copy(otherWheel, wheel, StandardCopyOption.REPLACE_EXISTING);
@@ -123,7 +124,8 @@ final class VerifyWheelWithBuildRecordTest {
     assertThat(result.err()).contains("has the build record of another release");
   }
 
-  /// With such a setting setuptools installs files that the sdist has for its tests.
+  /// A forged config setting such as `--build-lib=tests` would make setuptools put the sdist's test
+  /// files into the wheel.
   @Test
   void rejectsBuildRecordWithUnexpectedConfigSettings() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
@@ -214,7 +216,8 @@ final class VerifyWheelWithBuildRecordTest {
 
   private Path build(Suspect project) throws IOException {
     Path wheels = Files.createTempDirectory(tempDir, "wheels");
-    // Only the first sdist is published.
+    // Only a test's first sdist goes into the `--find-links` directory, so that verification cannot
+    // find later, tampered ones.
     Path sdist =
         project.write(Files.exists(tempDir.resolve("clean-1.0.tar.gz")) ? wheels : tempDir);
     Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString());

@@ -20,15 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// After any change of generated files, `asaman verify wheels` fails, or every installer gets the
-/// honest files. `-Dseed=N` and `-Dcases=N` choose the random cases.
+/// Tampers at random with the files that `asaman sync` generates. After each change, either `asaman
+/// verify wheels` must fail, or pip must still install the original files. Set the seed with
+/// `-Dseed=N` and the number of cases with `-Dcases=N`.
 ///
-/// Two targets and partly upgraded locks need conda-forge, so `test_released_platforms.py` and
-/// `test_hermetic_upgrade.py` have those parts. `test_sync_conflicts.py` has the part for
-/// conflicting extras and uv's variables.
+/// Cases that need conda-forge are in `test_released_platforms.py` and `test_hermetic_upgrade.py`.
+/// Cases for conflicting extras and uv's environment variables are in `test_sync_conflicts.py`.
 final class VerifyWheelsPropertyTest {
-  /// Commits a change on a branch that `main` then merges without taking it. That commit becomes
-  /// the merge base, though the tip of `main` never had its files.
+  /// A shell script that commits the working tree on a branch, and merges the branch into `main`
+  /// with `-s ours`. The commit becomes the merge base, although `main` never contained its
+  /// changes.
   static final String MISLEADING_MERGE_BASE_SCRIPT =
       """
       git checkout -qB change; git add -A; git commit -q --allow-empty -m change
@@ -59,7 +60,7 @@ final class VerifyWheelsPropertyTest {
       List<String> tamperScripts = prepareProjects(fixture, areWheelsInGit);
       Set<Boolean> observedOutcomes = new HashSet<>();
       for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
-        // The first case changes nothing, and must pass.
+        // The first iteration tampers with nothing, so verification must pass.
         String script =
             Stream.generate(() -> bindRandomVariables(pickRandom(tamperScripts), wheel))
                     .limit(i == 0 ? 0 : 1 + random.nextInt(3))
@@ -79,7 +80,8 @@ final class VerifyWheelsPropertyTest {
     }
   }
 
-  /// `test_hermetic_fields.py` does the same for the fields that only hermetic locks have.
+  /// Edits each lock file field in turn. Fields that exist only in lock files of hermetic builds
+  /// are covered by `test_hermetic_fields.py`.
   @Test
   void acceptsEditedLockFieldOnlyIfWheelsStayIdentical() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
@@ -101,8 +103,8 @@ final class VerifyWheelsPropertyTest {
     }
   }
 
-  /// pip installs the honest files, and no verified file permits another that a wheelhouse could
-  /// serve.
+  /// Returns true if pip installs exactly the original files, and the generated requirements and
+  /// pylock files list only hashes of the original wheels.
   private static boolean installsOnlyOriginalFiles(
       SyncedProjectFixture fixture, boolean areWheelsInGit) throws Exception {
     return fixture.tryRunShell(
@@ -111,7 +113,8 @@ final class VerifyWheelsPropertyTest {
             + "test -z \"$(cat verified-* pylock.* | grep -oE '[0-9a-f]{64}' | grep -vFf ../honest-hashes)\"");
   }
 
-  /// Makes the honest project, and beside it the generated files of three dishonest ones.
+  /// Sets up the original project and three altered copies. Returns shell scripts that each tamper
+  /// with the original project in one way.
   private static List<String> prepareProjects(SyncedProjectFixture fixture, boolean areWheelsInGit)
       throws Exception {
     fixture.write("uv.toml", "no-binary-package = ['tool']\n");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// SARIF and Markdown keep to what GitHub accepts.
+/// Tests that SARIF and Markdown reports meet GitHub's format requirements and size limits.
 class GitHubSarifAndMarkdownTest {
   private static final String FINGERPRINT_KEY = "primaryLocationLineHash";
   private static final String LOCATION_URI_POINTER =

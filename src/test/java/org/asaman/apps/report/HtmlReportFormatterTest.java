@@ -13,7 +13,8 @@ import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What a browser makes of the page is the matter of `./check report`.
+/// Tests the source of the HTML report. Rendering in a browser is tested separately by `./check
+/// report`.
 class HtmlReportFormatterTest {
 
   @Test

@@ -88,7 +88,7 @@ class JsonReportFormatterTest {
     return JsonMapper.shared().readTree(text);
   }
 
-  /// A verdict that has a text wherever there may be one.
+  /// Returns a result for a non-reproducible wheel, with every string field set to `text`.
   static WheelReproducibilityResult createNonReproducibleResult(String text) {
     ArchiveDifference difference =
         new ArchiveDifference(text, ArchiveDifference.Kind.TEXT, text, text, text, List.of(text));

@@ -26,7 +26,8 @@ import org.asaman.proof.policy.VerificationRunResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Whatever fails either passes once it is accepted, or is named with what to do.
+/// Tests that every verification failure can either be accepted with `--accept`, or comes with a
+/// hint on how to fix it.
 final class MustFixFailureHintsTest {
   private static final DistributionFileId WHEEL =
       DistributionFileId.of(WheelName.parse("tool-1.0-py3-none-any.whl"), "a".repeat(64));

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The JSON Schema must describe every field that a report can have, and no other.
+/// Checks that the published JSON Schema describes exactly the fields that `asaman verify --json`
+/// can write.
 class VerificationJsonSchemaTest {
   private final JsonNode schema =
       JsonMapper.shared().readTree(Path.of("docs/static/verify-1.schema.json"));

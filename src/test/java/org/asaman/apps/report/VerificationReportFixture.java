@@ -12,7 +12,8 @@ import org.asaman.proof.model.WheelToSdistStageResult;
 import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.policy.VerificationPolicy;
 
-/// Results and reports for tests, decided by the default policy.
+/// Creates sample verification results and reports for tests, using the default
+/// [VerificationPolicy].
 final class VerificationReportFixture {
   static final VerificationPolicy DEFAULT_POLICY =
       VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);

@@ -56,7 +56,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The index as clients see it. What builds would find out is stated by the tests.
+/// Tests the package index of `asaman serve` over HTTP. Verification results are faked, so no build
+/// runs.
 final class PackageIndexServerTest {
   private static final String CLEAN_WHEEL = "tool-1.0-py3-none-any.whl";
   private static final String TAMPERED_WHEEL = "tool-2.0-py3-none-any.whl";
@@ -71,7 +72,8 @@ final class PackageIndexServerTest {
   private PackageIndexServer server;
   private volatile Instant now = Instant.now();
 
-  /// Says of a wheel what its own name says.
+  /// A fake executor that picks each verification result from the wheel's name, without running a
+  /// build.
   private record FakeJobExecutor(PackageIndexClient index) implements ServerJobExecutor {
     @Override
     public Version pythonVersion() {
@@ -151,7 +153,8 @@ final class PackageIndexServerTest {
                 log::add));
   }
 
-  /// Has all three releases verified.
+  /// Queues versions 1.0, 2.0 and 3.0 of `tool` for verification, and waits for the server to
+  /// process them.
   private void verifyAllReleases() throws Exception {
     for (String version : List.of("1.0", "2.0", "3.0")) {
       List<String> queuedHashes =
@@ -160,7 +163,7 @@ final class PackageIndexServerTest {
         Thread.sleep(50);
       }
     }
-    now = now.plusSeconds(10); // results count on pages
+    now = now.plusSeconds(10); // Advance the clock so that cached pages show the new results.
   }
 
   @AfterEach
@@ -212,7 +215,7 @@ final class PackageIndexServerTest {
     assertThat(fetchProjectPage().at("/meta/api-version").asString()).isEqualTo("1.4");
     assertThat(fetchProjectPage().path("versions").valueStream().map(JsonNode::asString))
         .containsExactly("1.0", "2.0", "3.0");
-    for (int attempt = 0; attempt < 2; attempt++) { // the second one comes from the store
+    for (int attempt = 0; attempt < 2; attempt++) { // The second download is served from the cache.
       assertThat(get("/files/tool/" + CLEAN_WHEEL).body()).isEqualTo(CONTENT);
     }
     assertThat(
@@ -353,7 +356,8 @@ final class PackageIndexServerTest {
     assertThat(response.statusCode()).isIn(200, 400, 404);
   }
 
-  /// As a page does that has its name lead to this machine.
+  /// Guards against DNS rebinding, in which a malicious web page points its own host name at this
+  /// server.
   @Test
   void returns421ForUnknownHostHeader() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
@@ -387,8 +391,8 @@ final class PackageIndexServerTest {
         .isEqualTo(202);
   }
 
-  /// What has broken other servers: 2,000 versions with 150,000 files, many clients at once, and
-  /// one that reads a large file very slowly.
+  /// Simulates a load that has broken other index servers: 100 concurrent requests for a project
+  /// with 150,000 files, while one client stalls on a large download.
   @Test
   void servesHugeProjectConcurrentlyDespiteSlowClient() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);

@@ -38,7 +38,8 @@ final class VerificationWorkerPoolTest {
         }
       };
 
-  /// An index may list anything, and its users may ask for it.
+  /// An upstream index can list invalid wheel names, and clients can request them. Such a job must
+  /// finish instead of being retried forever.
   @Test
   void recordsUnknownResultForInvalidWheelNameAfterRetries(@TempDir Path tempDir) throws Exception {
     String sha256 = "%064x".formatted(1);

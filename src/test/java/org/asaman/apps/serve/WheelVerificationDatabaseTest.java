@@ -24,11 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The queue and the results, in SQLite and in PostgreSQL.
+/// Tests the server's job queue and stored verification results. Subclasses run these tests against
+/// SQLite and PostgreSQL.
 abstract class WheelVerificationDatabaseTest {
   private WheelVerificationDatabase database;
 
-  /// A place without any wheels.
+  /// Returns the file path or JDBC URL of an empty database for the current test.
   abstract String createDatabaseLocation();
 
   @BeforeEach
@@ -67,7 +68,8 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(database.claimNext("d")).isEmpty();
   }
 
-  /// As when the connection breaks before the answer is there.
+  /// A worker can claim a job without learning of it, if the database connection breaks before the
+  /// response arrives.
   @Test
   void returnsUnfinishedJobWhenSameWorkerPollsAgain() {
     enqueueWheel(1, 0);
@@ -125,7 +127,6 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(database.claimNext("a")).map(WheelVerificationRow::attempts).contains(2);
   }
 
-  /// Many workers at once: none gets the wheel of another, and none is left.
   @Test
   void assignsEachJobExactlyOnceToConcurrentWorkers() throws Exception {
     int count = 200;

@@ -85,7 +85,8 @@ final class BuildRecordInputComparerTest {
                 BuildDifferenceCause.SYSTEM_PACKAGE, "libfoo-dev", "1.0 amd64", ""));
   }
 
-  /// The record with other texts in its file.
+  /// Returns a copy of the sample build record with text replaced in its JSON. The arguments
+  /// alternate between old and new text.
   private BuildRecord copyRecordReplacing(String... replacementPairs) throws IOException {
     String text = new String(record.toBytes(), java.nio.charset.StandardCharsets.UTF_8);
     for (int i = 0; i < replacementPairs.length; i += 2) {

@@ -12,11 +12,12 @@ import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.Needed;
 
-/// Runs the machine's real tools, and spoils what they made.
+/// Compiles shared libraries with the installed GCC, and corrupts files at random for robustness
+/// tests.
 public final class CompiledFileFixture {
   private CompiledFileFixture() {}
 
-  /// A way of reading that must end, whatever it is given.
+  /// A parser under test, which must terminate on any input.
   interface ContentParser {
     void parse(byte[] content) throws Exception;
   }
@@ -30,14 +31,14 @@ public final class CompiledFileFixture {
     }
   }
 
-  /// A shared library of one function, compiled in the folder.
+  /// Compiles a shared library whose only function returns `text`, and returns the library's bytes.
   public static byte[] compileLibraryWithString(Path directory, String text, String... options)
       throws Exception {
     return compileLibrary(
         directory, "const char *text(void) { return \"" + text + "\"; }\n", options);
   }
 
-  /// A shared library of C, compiled in the folder.
+  /// Compiles C code to the shared library `x.so` in `directory`, and returns the library's bytes.
   static byte[] compileLibrary(Path directory, String code, String... options) throws Exception {
     Needed.require(isInstalled("gcc"), "gcc");
     Files.createDirectories(directory);
@@ -59,7 +60,8 @@ public final class CompiledFileFixture {
     }
   }
 
-  /// Reads many spoiled forms; only [IOException] may come of it.
+  /// Passes randomly corrupted copies of `content` to `parser`. Fails if the parser throws anything
+  /// other than [IOException].
   static void fuzzParser(byte[] content, long seed, int iterations, ContentParser parser) {
     Random random = new Random(seed);
     for (int i = 0; i < iterations; i++) {
@@ -77,7 +79,7 @@ public final class CompiledFileFixture {
       try {
         parser.parse(corruptedBytes);
       } catch (IOException _) {
-        // That is what it may say.
+        // IOException is the expected way to reject corrupt input.
       } catch (Exception | StackOverflowError | OutOfMemoryError e) {
         throw new AssertionError("seed " + seed + ", round " + i, e);
       }

@@ -59,7 +59,7 @@ const char text[] = "failed/root/.cargo/registry/src/index.example-12/one-1.0/sr
         .contains("/root/.cargo/registry/src/index.example-12");
     assertThat(compilerInfo.gccOptions()).isEmpty();
 
-    file[18] = (byte) 183; // AArch64
+    file[18] = (byte) 183; // Set the ELF machine type to AArch64.
     assertThat(ElfCompilerInfo.of(file)).isEmpty();
   }
 }

@@ -107,7 +107,8 @@ final class ElfSectionComparerTest {
     assertThat(differences.getFirst().right()).isEqualTo("GCC: 2.0");
   }
 
-  /// A 32-bit big-endian file of three sections: none, `.comment` and the names.
+  /// Creates a 32-bit big-endian ELF file with three sections: the null section, `.comment` and
+  /// `.shstrtab`.
   private static byte[] createBigEndianElf32(String comment) {
     byte[] sectionNames = "\0.comment\0.shstrtab\0".getBytes(StandardCharsets.US_ASCII);
     byte[] text = comment.getBytes(StandardCharsets.US_ASCII);

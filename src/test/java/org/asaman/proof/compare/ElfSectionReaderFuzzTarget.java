@@ -2,7 +2,7 @@ package org.asaman.proof.compare;
 
 import java.io.IOException;
 
-/// Reads the sections of a library.
+/// A fuzz target that parses its input as an ELF shared library.
 public final class ElfSectionReaderFuzzTarget {
   private ElfSectionReaderFuzzTarget() {}
 

@@ -86,7 +86,8 @@ final class ElfSymbolAndStringComparerTest {
         .containsExactly("has a section of another kind: .own, which can be written and run");
   }
 
-  /// The docs say so: nobody sees what a function does without running or reading it.
+  /// Confirms a documented limitation: comparing symbols and strings cannot reveal a change in a
+  /// function's logic.
   @ParameterizedTest
   @ValueSource(
       strings = {

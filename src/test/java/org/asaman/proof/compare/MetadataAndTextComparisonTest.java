@@ -10,7 +10,7 @@ import java.util.Set;
 import org.asaman.proof.model.ArchiveDifference;
 import org.junit.jupiter.api.Test;
 
-/// METADATA, RECORD, JSON and plain text.
+/// Tests the comparers for `METADATA`, `RECORD`, JSON and plain text files.
 final class MetadataAndTextComparisonTest {
 
   private static List<ArchiveDifference> compareMetadata(String left, String right)

@@ -18,7 +18,8 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
-/// Makes archives to be compared, by another writer than the program's.
+/// Builds zip and tar archives for tests. Uses Commons Compress, so that the tests do not depend on
+/// asaman's own archive writer.
 final class TestArchiveBuilder {
   static final String WHEEL_FILE_NAME = "demo-1.0-py3-none-any.whl";
   static final String DIST_INFO = "demo-1.0.dist-info/";
@@ -59,7 +60,7 @@ final class TestArchiveBuilder {
     return this;
   }
 
-  /// A wheel with a RECORD whose rows name sizes.
+  /// Returns a builder that already contains one module, `METADATA` and `WHEEL`.
   static TestArchiveBuilder minimalWheel() {
     return new TestArchiveBuilder()
         .addFile("demo/__init__.py", "answer = 42\n")

@@ -24,9 +24,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes the fixtures of `WitnessesTest`: signed statements, each wrong in one point, as
-/// `KIND/CODE/WHAT.json`, and the public halves of two new keys. Run it with the folder of the
-/// fixtures after a format has changed.
+/// Generates the fixtures of [TrustedBuilderVoteCollectorTest]: two public keys, and attestations
+/// that each have one defect, stored as `KIND/ERROR_CODE/CASE.json`.
+///
+/// After the attestation format changes, run this class with the fixture directory as its argument.
 final class InvalidAttestationGenerator {
   static final String WHEEL_FILE_NAME = "tool-1.0-py3-none-any.whl";
   static final String WHEEL_SHA256 = "1".repeat(64);
@@ -47,7 +48,7 @@ final class InvalidAttestationGenerator {
     new InvalidAttestationGenerator(Path.of(arguments[0])).writeAllFixtures();
   }
 
-  /// A statement of the builder on a published wheel that it rebuilt.
+  /// Returns a valid, unsigned in-toto statement for a build or rebuild of the test wheel.
   private ObjectNode createValidStatement(BuildType kind) {
     RebuildRecipe recipe =
         RebuildRecipe.fromJson(
@@ -95,7 +96,8 @@ final class InvalidAttestationGenerator {
     return statement;
   }
 
-  /// A signed result from before signatures named their rules.
+  /// Returns a signed rebuild attestation in the legacy format, which does not record the version
+  /// of the verification rules.
   byte[] createLegacyAttestation(WheelMatchLevel result) {
     ObjectNode statement = createValidStatement(BuildType.REBUILD);
     objectAt(statement, "/predicate/runDetails/byproducts/0/annotations")
@@ -140,7 +142,7 @@ final class InvalidAttestationGenerator {
     return message;
   }
 
-  /// A bundle that is right in all but its payload.
+  /// Wraps any payload, valid or not, in a correctly signed Sigstore bundle.
   private ObjectNode createSignedBundle(byte[] payload) {
     String type = "application/vnd.in-toto+json";
     return (ObjectNode)
@@ -163,7 +165,8 @@ final class InvalidAttestationGenerator {
     Files.write(file, content);
   }
 
-  /// A statement that is changed before it is signed.
+  /// Writes a fixture whose in-toto statement is modified before signing, so that the signature is
+  /// valid.
   private void writeModifiedStatement(BuildType kind, String name, Consumer<ObjectNode> change)
       throws IOException {
     ObjectNode statement = createValidStatement(kind);
@@ -173,7 +176,7 @@ final class InvalidAttestationGenerator {
         createSignedBundle(statement.toString().getBytes(UTF_8)).toString().getBytes(UTF_8));
   }
 
-  /// A bundle that is changed after it was signed.
+  /// Writes a fixture whose Sigstore bundle is modified after signing.
   private void writeModifiedBundle(String name, Consumer<ObjectNode> change) throws IOException {
     ObjectNode bundle =
         createSignedBundle(createValidStatement(BuildType.BUILD).toString().getBytes(UTF_8));
@@ -181,7 +184,7 @@ final class InvalidAttestationGenerator {
     writeFixture("build/" + name, bundle.toString().getBytes(UTF_8));
   }
 
-  /// A bundle whose text is changed.
+  /// Writes a fixture by applying `change` to the JSON text of a valid Sigstore bundle.
   private void writeModifiedJsonText(String name, UnaryOperator<String> change) throws IOException {
     String bundle =
         createSignedBundle(createValidStatement(BuildType.BUILD).toString().getBytes(UTF_8))

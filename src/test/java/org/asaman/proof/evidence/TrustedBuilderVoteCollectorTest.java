@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What trusted builders say of a wheel, and all that does not count. `BadBundles` made the
-/// fixtures.
+/// Tests which attestations of trusted builders count toward the quorum for a wheel.
+/// [InvalidAttestationGenerator] generates the fixtures.
 final class TrustedBuilderVoteCollectorTest {
   private static final Path FIXTURE_DIRECTORY = findFixtureDirectory();
 
@@ -67,7 +67,8 @@ final class TrustedBuilderVoteCollectorTest {
         SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("other.pem"), () -> new char[0]);
   }
 
-  /// Their paths: `KIND/CODE/WHAT.json`.
+  /// Returns the relative paths of all invalid attestation fixtures, in the form
+  /// `KIND/ERROR_CODE/CASE.json`.
   static List<String> invalidFixturePaths() throws IOException {
     try (Stream<Path> files = Files.walk(FIXTURE_DIRECTORY)) {
       return files
@@ -189,7 +190,6 @@ final class TrustedBuilderVoteCollectorTest {
     assertThat(votes.reachesQuorum()).isFalse();
   }
 
-  /// A statement does not count under the name of another builder.
   @Test
   void ignoresAttestationCopiedFromAnotherBuilder() throws IOException {
     Path copyDirectory = tempDir.resolve("copied");

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// Runs the compiler, the assembler and the emulator.
+/// Runs the external programs that the x86 tests need: GCC, the assembler and the CPU emulator.
 final class CompilerAndEmulatorRunner {
   private CompilerAndEmulatorRunner() {}
 
@@ -18,7 +18,7 @@ final class CompilerAndEmulatorRunner {
         .run();
   }
 
-  /// The program must succeed.
+  /// Runs a command, asserts that its exit code is 0, and returns its standard output.
   static String runAndReadStdout(Path workingDirectory, String stdin, String... command)
       throws Exception {
     ChildProcess.ProcessResult result = run(workingDirectory, stdin, command);

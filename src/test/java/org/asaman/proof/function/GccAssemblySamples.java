@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What GCC makes of some small functions, as text for the [GnuAssemblerRunner].
+/// Compiles small sample C functions with GCC into assembly text that [GnuAssemblerRunner] accepts.
 final class GccAssemblySamples {
   private static final String C_SOURCE =
       """

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// Assembles many functions in one run of GNU as. Their text has Intel's syntax, with `;` between
-/// instructions, `@` before a label, and the names of [X86FunctionFixture#SYMBOL_OFFSETS].
+/// Assembles many x86-64 functions in one run of the GNU assembler.
+///
+/// The sources use Intel syntax, with `;` between instructions and `@` before labels. They may
+/// refer to the symbols in [X86FunctionFixture#SYMBOL_OFFSETS].
 final class GnuAssemblerRunner {
   private static final Pattern SYMBOL_NAME =
       Pattern.compile(String.join("|", X86FunctionFixture.SYMBOL_OFFSETS.keySet()));
@@ -20,7 +22,8 @@ final class GnuAssemblerRunner {
 
   private GnuAssemblerRunner() {}
 
-  /// A function with an instruction that does not exist, such as `mov ah, sil`, is empty.
+  /// Assembles each source into one function. A source with an invalid instruction, such as `mov
+  /// ah, sil`, yields an empty function.
   static List<X86FunctionFixture> assemble(Path directory, List<String> sources) throws Exception {
     List<String> bodies = new ArrayList<>(sources);
     ChildProcess.ProcessResult result = runAssembler(directory, bodies);
@@ -48,7 +51,8 @@ final class GnuAssemblerRunner {
     return functions;
   }
 
-  /// Each function is one line, and begins with its size.
+  /// Runs the assembler with one function per source line, so that an error's line number
+  /// identifies the function. In the output, a 2-byte size precedes each function.
   private static ChildProcess.ProcessResult runAssembler(Path directory, List<String> bodies)
       throws Exception {
     List<String> lines = new ArrayList<>();

@@ -7,10 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Writes random functions for the [GnuAssemblerRunner], from every kind of instruction that the
-/// checker knows. It uses few registers, so that instructions depend on each other.
+/// Generates random x86-64 assembly functions from every kind of instruction that
+/// [X86FunctionEquivalenceProver] supports. Only a few registers are used, so that instructions
+/// depend on each other.
 final class RandomX86FunctionGenerator {
-  /// The names of each register, by size.
+  /// The 8-, 16-, 32- and 64-bit names of each general-purpose register.
   static final List<List<String>> REGISTERS =
       Stream.concat(
               Stream.of(
@@ -33,9 +34,15 @@ final class RandomX86FunctionGenerator {
   private static final List<String> OPERAND_SIZES =
       List.of("byte", "word", "dword", "qword", "xmmword");
 
-  /// `{a|b}` is a choice. `%r` is a register, `%m` memory and `%o` either, with the size of the
-  /// line or that of a letter after it. `%x` is a vector register, `%v` that or memory, `%i` a
-  /// number, `%n` a count, `%c` a condition, and `%*` any line.
+  /// The templates for random instructions, one per line. The placeholders are:
+  ///
+  /// - `{a|b}`: either `a` or `b`
+  /// - `%r`, `%m`, `%o`: a register, a memory operand, or either one
+  /// - `%x`, `%v`: a vector register; `%v` may also be a memory operand
+  /// - `%i`, `%n`, `%c`: an immediate, a shift count, a condition code
+  /// - `%*`: another random template
+  ///
+  /// A suffix fixes the operand size: `%rq` is a 64-bit (qword) register.
   private static final List<String> INSTRUCTION_TEMPLATES =
       """
       mov {%o, %r|%r, %o|%o, %i}

@@ -8,14 +8,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes one change to the text of a function. Some changes keep its meaning and others nearly do.
-/// Which is which is left to the emulator.
+/// Applies one random mutation to an x86 assembly function. A mutation may preserve the behavior or
+/// change it subtly; the tests run an emulator to find out which.
 final class X86AssemblyMutator {
   private static final Pattern WORD = Pattern.compile("(?<![@\\w])\\w+");
   private static final String CONDITIONAL_MNEMONIC_REGEX =
       "(j|set|cmov)(" + String.join("|", RandomX86FunctionGenerator.CONDITION_CODES) + ") ";
 
-  /// Each word may become another of its line.
+  /// Groups of similar mnemonics or operands, one group per line. A mutation replaces a token with
+  /// another from its group.
   private static final List<List<String>> SIMILAR_TOKEN_GROUPS =
       """
       add sub adc sbb and or xor cmp test mov xchg xadd cmpxchg
@@ -133,8 +134,9 @@ final class X86AssemblyMutator {
         .orElse(line);
   }
 
-  /// Lets the lines use a spare register. A use may be left out, and so may the copy before or
-  /// after them, or a part of it.
+  /// Replaces one register in `lines` with a spare register, copying the value in before and back
+  /// afterwards. To introduce subtle bugs, randomly skips some replacements and omits or narrows
+  /// the copies.
   private void renameRegister(List<String> lines) {
     String text = String.join("; ", lines);
     List<List<String>> usedRegisters =

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Chosen pairs of functions, each with a `ret` added, in both orders.
+/// Tests the equivalence prover on handwritten pairs of x86 instruction sequences. Each sequence
+/// gets a final `ret`, and each pair is checked in both directions.
 class X86FunctionEquivalenceProverTest {
   @TempDir Path tempDir;
 

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Machine code at the address where `emulator.py` runs it. What it refers to lies at a fixed
-/// distance from there.
+/// An x86-64 test function, located at the address where `emulator.py` runs it. The functions and
+/// data that it refers to are at fixed offsets from that address.
 final class X86FunctionFixture implements X86Function {
   private static final long CODE_ADDRESS = 0x7654_0000;
   private static final int PAGE_BYTES = 0x1000;
 
-  /// `helper` is a function of the same file, which reads rdi and writes rax, rcx and the flags.
+  /// The byte offset from [#CODE_ADDRESS] of each symbol that test functions may use. `helper`
+  /// models a function in the same library that reads rdi and writes rax, rcx and the flags.
   static final Map<String, Integer> SYMBOL_OFFSETS =
       Map.of("callee", 0x1_0000, "helper", 0x2_0000, "constant", 0x3_0000, "variable", 0x4_0000);
 
@@ -43,7 +44,8 @@ final class X86FunctionFixture implements X86Function {
 
   X86FunctionFixture(byte[] code) {
     this.code = code;
-    // As AMD reads it, the prefix 0x66 makes a branch one of 16 bits. Intel ignores it.
+    // Decode as AMD processors do: the 0x66 prefix makes a branch 16-bit, whereas Intel processors
+    // ignore the prefix.
     Decoder decoder = new Decoder(64, code, CODE_ADDRESS, DecoderOptions.AMD);
     while (decoder.getIP() < CODE_ADDRESS + code.length) {
       Instruction instruction = decoder.decode();
@@ -59,7 +61,8 @@ final class X86FunctionFixture implements X86Function {
     return HexFormat.of().formatHex(code);
   }
 
-  /// Whether the checker accepts the other function in place of this one.
+  /// Returns true if [X86FunctionEquivalenceProver] proves that `published` behaves like this
+  /// function.
   boolean isProvenEquivalentTo(X86FunctionFixture published) {
     try {
       X86FunctionEquivalenceProver.prove(this, published, CONVENTIONS);
@@ -69,7 +72,8 @@ final class X86FunctionFixture implements X86Function {
     }
   }
 
-  /// Where one prefix overrides another, Unicorn does not choose as a processor does.
+  /// Returns true if no instruction has conflicting prefixes. The Unicorn emulator resolves such
+  /// conflicts differently from a real processor.
   boolean hasEmulatorSafePrefixes() {
     String hex = toHex();
     return instructions.keySet().stream()

@@ -13,17 +13,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An emulator judges the checker: whatever the checker accepts, the emulator must find equal.
-/// `-Dcases=10000` runs the long form, and `-Dseed=N` other cases.
+/// Tests that every pair of x86 functions that the prover calls equivalent also behaves identically
+/// in a CPU emulator. Use `-Dcases=10000` for a longer run, and `-Dseed=N` for different cases.
 class X86ProverAgainstEmulatorTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 300);
   private static final Path PYTHON_SCRIPT_DIRECTORY = Path.of("src/test/python").toAbsolutePath();
 
-  /// So many of the refused pairs go to the emulator too.
+  /// The number of rejected function pairs that are also emulated, to confirm that the emulator can
+  /// detect differences.
   private static final int REJECTED_SAMPLE_SIZE = 40;
 
   private record FunctionPair(X86FunctionFixture rebuilt, X86FunctionFixture published) {
-    /// Both were assembled, they differ, and the assumptions of the emulator hold.
+    /// Returns true if both functions assembled successfully, have different bytes, and can be
+    /// emulated accurately.
     boolean isUsable() {
       return !rebuilt.toHex().isEmpty()
           && !published.toHex().isEmpty()
@@ -87,7 +89,8 @@ class X86ProverAgainstEmulatorTest {
             .toList());
   }
 
-  /// A value, a change of other state, the value again, and a subtraction.
+  /// Each case computes a value, changes other processor state, repeats the computation and
+  /// subtracts the results. The prover must not assume that the difference is zero.
   @Test
   void doesNotAssumeRepeatedComputationsCancelOut() throws Exception {
     List<String> sources = new ArrayList<>();
@@ -162,7 +165,8 @@ class X86ProverAgainstEmulatorTest {
     assertThat(confirmedRejectionCount).isGreaterThan(REJECTED_SAMPLE_SIZE / 3);
   }
 
-  /// Describes each pair that the emulator tells apart.
+  /// Runs each pair of functions in the emulator, and returns a description of each pair that
+  /// behaves differently.
   private List<String> findEmulatedDifferences(List<FunctionPair> pairs) throws Exception {
     String input =
         pairs.stream()

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Patches modules with patchelf, as auditwheel does.
+/// Tests the machine code comparison on extension modules that are modified with patchelf, as
+/// `auditwheel repair` does.
 final class AuditwheelBundledLibrariesTest {
   private static final String LIBS_RPATH = "$ORIGIN/../demo.libs";
   private static final String BUNDLED_LIBRARY_NAME = "libfee-0123abcd.so.1.2";

@@ -15,8 +15,8 @@ import org.asaman.proof.machine.ElfMemoryImage.Segment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changes single bytes of a proven module. For a longer run on your own pair of files, give
-/// `-Dcases=10000 -Dpublished=FILE -Drebuilt=FILE`.
+/// Tests that the ELF equivalence prover detects random single-byte changes to a library. For a
+/// longer run on your own files, pass `-Dcases=10000 -Dpublished=FILE -Drebuilt=FILE`.
 final class ElfByteMutationTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int CASE_COUNT = Integer.getInteger("cases", 600);
@@ -89,7 +89,8 @@ final class ElfByteMutationTest {
         .toString();
   }
 
-  /// Whether the byte lies between sections, or in what the decoder calls `nop` or `int3`.
+  /// Returns true if the byte at `offset` is outside all code sections, or is part of a `nop` or
+  /// `int3` instruction.
   private static boolean isPadding(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset) {
     for (var section : sections.headers()) {
@@ -107,7 +108,8 @@ final class ElfByteMutationTest {
     return true;
   }
 
-  /// The row of the manual that exempts this change, or else a description of it.
+  /// Returns the name under which `docs/machine-code.md` lists the mutated ELF field as ignored.
+  /// For any other byte, returns its location and new value.
   private static String describeMutatedField(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset, int value) {
     if (offset == 7 && (value == 0 || value == 3)) {

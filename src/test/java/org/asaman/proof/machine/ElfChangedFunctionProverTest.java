@@ -11,9 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whole files in which a function has other instructions. Each change has its twin with a marker.
+/// Tests the equivalence prover on ELF libraries in which one function has different instructions.
+/// Harmless rewrites must pass, and tampered variants must fail.
 final class ElfChangedFunctionProverTest {
-  /// It changes nothing, and moves all that follows.
+  /// Instructions that have no effect, but shift the addresses of all following code.
   private static final String NO_OP_INSTRUCTIONS = "\tmov %rdi, %rdi\n".repeat(8);
 
   private static final String ASSEMBLY_HEADER =
@@ -116,7 +117,8 @@ final class ElfChangedFunctionProverTest {
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
-  /// GCC keeps a value in a register that it knows its callee to leave alone.
+  /// GCC may keep a value in a caller-saved register across a call, if GCC knows that the callee
+  /// does not write that register.
   @ParameterizedTest
   @ValueSource(strings = {"r11", "rsi"})
   void rejectsCalleeThatOverwritesRegisterUsedByCaller(String register) throws Exception {
@@ -157,7 +159,8 @@ final class ElfChangedFunctionProverTest {
         .isFalse();
   }
 
-  /// Each callee takes or leaves a register in a way that no instruction of its own shows.
+  /// In these cases, a called function uses or preserves a register without naming it in any
+  /// instruction, for example as a system call argument.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -218,7 +221,8 @@ final class ElfChangedFunctionProverTest {
         .isFalse();
   }
 
-  /// With a longer `first`, each of these would lead into its middle.
+  /// Each snippet may depend on the exact code layout. For example, once the function `first`
+  /// grows, a jump to `first + 16` lands inside that function instead of at the next one.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -264,8 +268,9 @@ final class ElfChangedFunctionProverTest {
         ElfLibraryPairFixture.compileAsRebuilt(tempDir, source));
   }
 
-  /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
-  /// leads into a later function, which has moved.
+  /// The code refers to the address 4 bytes before `array`, which is also the last entry of a jump
+  /// table. The prover must not treat that address as the start of another table, or the tampered
+  /// entry would look valid.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -298,7 +303,8 @@ final class ElfChangedFunctionProverTest {
         .isEqualTo(ElfEquivalenceResult.Cause.DATA);
   }
 
-  /// The unwinder takes pushed arguments off the stack, so an earlier copy of rsp is not rsp.
+  /// Stack unwinding removes pushed arguments. In an exception handler, a copy of rsp made before
+  /// the call may therefore differ from rsp.
   @Test
   void rejectsStaleStackPointerCopyInExceptionHandler() throws Exception {
     String source =
@@ -324,7 +330,8 @@ final class ElfChangedFunctionProverTest {
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
-  /// A caller may rely on the register, though a first look says that the callee changes it.
+  /// In each case, a called function appears to overwrite a register but may actually preserve it.
+  /// Callers may rely on that register, so an added write must be rejected.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -388,7 +395,8 @@ final class ElfChangedFunctionProverTest {
         .isFalse();
   }
 
-  /// The assembler moves a rule at the entry into the common part. libgcc does not return to it.
+  /// The assembler moves an unwind rule at a function's entry into the shared DWARF Common
+  /// Information Entry. libgcc does not restore such a rule on `.cfi_restore`.
   @ParameterizedTest
   @CsvSource({"nop, true", "'', false"})
   void rejectsChangedFunctionThatRestoresInitialUnwindRule(

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Compares two files for bench/machine_code.py. Arguments: the published and the rebuilt file.
+/// Runs the ELF equivalence prover for `bench/machine_code.py`. The two arguments are the paths of
+/// the published and the rebuilt library.
 public final class ElfEquivalenceBenchmarkMain {
   private ElfEquivalenceBenchmarkMain() {}
 

@@ -6,8 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads the input as changes to a proven pair of libraries, so that it reaches every reader. Each
-/// change has four bytes: the file, two for the offset, and the new value.
+/// A fuzz target that applies its input as mutations to two equivalent ELF libraries. Starting from
+/// valid files lets the fuzzer reach every parser.
+///
+/// Each mutation has four bytes: one selects the library, two give the offset, and one is the new
+/// value.
 public final class ElfEquivalenceFuzzTarget {
   private static final List<byte[]> EQUIVALENT_LIBRARIES = compileLibraries();
 

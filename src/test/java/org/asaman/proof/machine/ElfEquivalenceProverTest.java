@@ -153,7 +153,7 @@ final class ElfEquivalenceProverTest {
         ElfLibraryPairFixture.C_SOURCE
             + "const char loader[] __attribute__((section(\".interp\"))) = \"/lib/ld.so\";";
     byte[] publishedVariant = ElfLibraryPairFixture.compileAsPublished(tempDir, source);
-    // Drops the first two program headers: PT_PHDR and PT_INTERP.
+    // Remove the first two ELF program headers, PT_PHDR and PT_INTERP.
     assertThat(publishedVariant[64 + 56]).isEqualTo((byte) 3);
     publishedVariant[56] -= 2;
     System.arraycopy(publishedVariant, 64 + 112, publishedVariant, 64, 56 * publishedVariant[56]);

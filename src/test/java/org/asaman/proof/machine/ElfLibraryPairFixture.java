@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Compiles one small library as a publisher and as a rebuild would, at different addresses.
+/// Compiles a small shared library in two variants, "published" and "rebuilt", whose linker options
+/// place the code at different addresses.
 final class ElfLibraryPairFixture {
   static final String C_SOURCE =
       """
@@ -64,7 +65,8 @@ final class ElfLibraryPairFixture {
         options);
   }
 
-  /// What the compiler makes of a source. The other methods take it as a source too.
+  /// Compiles C source to assembly text. [#compileAsPublished] and [#compileAsRebuilt] accept that
+  /// text in place of C source.
   static String compileToAssembly(Path directory, String source)
       throws IOException, InterruptedException {
     return new String(compile(directory, source, "-S"), ISO_8859_1);

@@ -13,12 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Files with equal functions that behave differently, through padding, layout or the loader.
+/// Tests that the prover rejects ELF files whose functions are identical, but whose padding, layout
+/// or loader settings change the behavior.
 final class ForgedElfLayoutTest {
   private static final String MINIMAL_SOURCE = "int f(void) { return 1; }";
   @TempDir Path tempDir;
 
-  /// Two functions in assembly, with `GAP` between them.
+  /// Returns C source that defines two inline assembly functions, with the placeholder `GAP`
+  /// between them. `body` is the code of the first function.
   private static String createSourceWithGap(String body) {
     return "asm(\".text; .p2align 4; .globl f; .type f,@function; f: "
         + body
@@ -53,7 +55,7 @@ final class ForgedElfLayoutTest {
   @ParameterizedTest
   @ValueSource(strings = {"syscall", "call *%rdi"})
   void rejectsChangedPaddingThatExecutionFallsInto(String lastInstruction) throws Exception {
-    // Two zeros are the instruction "add [rax], al".
+    // Two zero bytes decode as the instruction "add [rax], al", so they are not harmless padding.
     assertRejectsOnlyForgedGap(createSourceWithGap(lastInstruction), "nop; nop", ".byte 0, 0");
   }
 
@@ -64,7 +66,8 @@ final class ForgedElfLayoutTest {
         asm(".data; .Lvalue: .quad 0; .section .data.next,\\"aw\\"; .p2align 5; next: .quad 1; .text");
         long f(void) { long n; asm("mov .Lvalue(%%rip),%0" : "=r"(n)); return n; }
         """;
-    // The handle of the start-up code could be moved into this variable.
+    // If this variable counted as padding, an attacker could overlap it with the startup code's
+    // __dso_handle.
     assertThat(compare(source, "", "").cause()).isEqualTo(Cause.FUNCTIONS);
     assertThat(compare(source.replace(".Lvalue", "value"), "", "").cause()).isNull();
   }
@@ -127,7 +130,8 @@ final class ForgedElfLayoutTest {
     assertThat(ElfEquivalenceProver.compare(forgedElf, rebuiltElf).isProven()).isFalse();
   }
 
-  /// The end of one section is the start of the next, until a gap parts them.
+  /// The end of one section and the start of the next share an address, unless alignment adds a
+  /// gap. The prover must not confuse references to the two.
   @ParameterizedTest
   @CsvSource({"0, __stop_first, true", "6, next, false"})
   void distinguishesPointerToSectionEndFromNextSectionStart(
@@ -144,7 +148,8 @@ final class ForgedElfLayoutTest {
     byte[] rebuiltElf =
         ElfLibraryPairFixture.compileAsRebuilt(
             tempDir, source.replace("ALIGN", "0").replace("TARGET", "__stop_first"));
-    // Where lld turns a load from the GOT into an address, it still emits R_X86_64_REX_GOTPCRELX.
+    // Emulate the lld linker, which keeps relocation type 42 (R_X86_64_REX_GOTPCRELX) after
+    // optimizing a Global Offset Table load into a direct address.
     var relocations = ElfLibraryPairFixture.findSection(rebuiltElf, ".rela.text");
     rebuiltElf[(int) (relocations.fileOffset() + relocations.size() - 16)] = 42;
     byte[] publishedElf =

@@ -29,8 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The real backend judges its model, on random projects. `-Dcases=300` runs the long form, and
-/// `-Dseed=N` other projects. `-Dbackends=flit,pdm` chooses among the backends.
+/// Builds random projects with real build backends, and checks that asaman predicts the wheel
+/// contents correctly.
+///
+/// Use `-Dcases=300` for a longer run, `-Dseed=N` for different projects, and `-Dbackends=flit,pdm`
+/// to select backends.
 class BuildBackendSimulatorPropertyTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 4);
   private static final int SEED = Integer.getInteger("seed", 1);
@@ -108,7 +111,7 @@ class BuildBackendSimulatorPropertyTest {
     Map<String, String> originalFiles = readInstalledFiles(wheel);
     Map<String, String> commitWheelFiles = readInstalledFiles(project.resolve("commit/wheel.zip"));
     Map<String, String> sdistFiles;
-    // Versions of a backend, or two runs of it, disagree on these.
+    // The files that the wheel may or may not contain, depending on the backend version or the run.
     Set<String> optionalPaths = new HashSet<>();
     boolean isPredictionIncomplete;
     try (SdistFileTree source = VerificationStagesFixture.sdist(store, sdist)) {
@@ -149,7 +152,8 @@ class BuildBackendSimulatorPropertyTest {
       if (VerificationStagesFixture.runQuickCheck(store, sdist, name, tamperedWheel).isEmpty()) {
         Map<String, String> acceptedFiles =
             excludePaths(optionalPaths, readInstalledFiles(tamperedWheel));
-        // An open plan allows further copies of the source's files.
+        // If the predicted file list is incomplete, the wheel may contain additional copies of
+        // sdist files.
         acceptedFiles
             .entrySet()
             .removeIf(file ->
@@ -170,7 +174,8 @@ class BuildBackendSimulatorPropertyTest {
         && VerificationStagesFixture.compareWithCommit(
                 store, repository, modifiedSdist, modifiedWheel)
             .isEmpty()) {
-      // An sdist may leave out files that a build of the commit installs. Both builds are honest.
+      // An sdist may legitimately omit files of the commit. Each file may therefore match the wheel
+      // built from either the original sdist or the commit.
       Map<String, String> modifiedFiles =
           blankElfContents(excludePaths(optionalPaths, readInstalledFiles(modifiedWheel)));
       for (String path :
@@ -200,14 +205,16 @@ class BuildBackendSimulatorPropertyTest {
         .toList();
   }
 
-  /// Two builds of a program need not have the same bytes.
+  /// Returns a copy of `files` with the content of ELF binaries emptied, because two compilations
+  /// may produce different bytes.
   private static Map<String, String> blankElfContents(Map<String, String> files) {
     Map<String, String> normalizedFiles = new TreeMap<>(files);
     normalizedFiles.replaceAll((_, text) -> text.startsWith("\177ELF") ? "" : text);
     return normalizedFiles;
   }
 
-  /// Adds, drops, moves or swaps a file. Machine code is not checked, so it stays.
+  /// Returns the wheel's files with one random file added, removed, moved or replaced. ELF binaries
+  /// stay untouched, because the check under test does not compare machine code.
   private static Map<String, String> tamperWithWheel(
       Path wheel, Map<String, String> sdistFiles, Random random) {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {

@@ -12,7 +12,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.FileTree;
 
-/// Reads a small project with one file of settings from a fuzzer.
+/// A fuzz target that analyzes a small Python project, using the fuzzer's input as one build
+/// configuration file.
 public final class ProjectBuildSettingsFuzzTarget {
   private ProjectBuildSettingsFuzzTarget() {}
 

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs each folder of `src/test/cases` through all links. CONTRIBUTING.md describes the files.
+/// Runs every verification stage on each case in `src/test/cases`, and compares the report with the
+/// case's `expected.txt`. CONTRIBUTING.md describes the format.
 class VerificationGoldenFileTest {
   private static final Path CASES_DIRECTORY = Path.of("src/test/cases");
 
@@ -90,7 +91,8 @@ class VerificationGoldenFileTest {
         + "\n";
   }
 
-  /// Applies each list of files, from the outermost folder to that of the case.
+  /// Returns the file contents by path that a case's listings, such as `commit.txt`, define.
+  /// Listings in parent directories are applied first, so that a case can override them.
   private static Map<String, String> loadCaseFiles(String caseName, String... listingNames)
       throws IOException {
     Map<String, String> files = new TreeMap<>();

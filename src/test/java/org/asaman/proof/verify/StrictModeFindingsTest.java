@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An inert file passes by default, and fails for all who ask for more.
+/// Tests that a harmless difference, such as an added `.pyi` file, passes by default but fails in
+/// strict mode or when a closer match is required.
 class StrictModeFindingsTest {
   private static final DistributionFileId WHEEL =
       new DistributionFileId("demo", "1.0", "demo-1.0-py3-none-any.whl", "0".repeat(64));
@@ -53,7 +54,8 @@ class StrictModeFindingsTest {
             WheelVerificationResult.of(
                 WHEEL, new QuickCheckResult(INFORMATIONAL_FINDINGS, List.of(), false)),
             WheelVerificationResult.of(WHEEL, rebuildResult),
-            // All that a server keeps for its decision.
+            // A result as the server stores it: a flag says that there were notes, but the findings
+            // are omitted.
             WheelVerificationResult.of(
                 WHEEL,
                 new RebuildCheckResult(

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 
-/// Puts small but complete wheels into a folder.
+/// Writes minimal valid wheels into a directory for tests.
 public final class TestWheels {
   private final Path directory;
 
@@ -21,17 +21,19 @@ public final class TestWheels {
     this.directory = directory;
   }
 
-  /// A pure wheel for any platform.
+  /// Writes a pure Python (`py3-none-any`) wheel and returns its path.
   public Path add(String name, String version) throws IOException {
     return add(name + "-" + version + "-py3-none-any.whl", name, version);
   }
 
-  /// A wheel whose METADATA says `name` and `version`, whatever its file name says.
+  /// Writes a wheel whose `METADATA` declares `name` and `version`, even if they contradict
+  /// `fileName`.
   public Path add(String fileName, String name, String version) throws IOException {
     return add(fileName, name, version, "", Map.of());
   }
 
-  /// The same with more lines of METADATA, and more files.
+  /// Writes a wheel with additional `METADATA` lines and additional files, given as content by
+  /// path.
   public Path add(
       String fileName,
       String name,
@@ -81,7 +83,7 @@ public final class TestWheels {
     return wheel;
   }
 
-  /// The wheel's hash as a requirements file names it.
+  /// Returns the wheel's hash in the `sha256:HEX` form that requirements files use.
   public static String hash(Path wheel) throws IOException {
     return "sha256:" + Digest.of(Files.readAllBytes(wheel)).hash();
   }

@@ -149,7 +149,7 @@ class VerifiedFileCheckTest {
         .startsWith("r.txt:1: wheel of foo==1.0: not found in verified");
   }
 
-  /// Nobody ever writes to the pipe, and the device never ends.
+  /// Reading either file would hang: the named pipe has no writer, and `/dev/zero` never ends.
   @Test
   void rejectsNamedPipeAndDeviceFileWithoutBlocking() throws Exception {
     assertThat(new ProcessBuilder("mkfifo", outputPath().toString()).start().waitFor()).isZero();
@@ -167,7 +167,8 @@ class VerifiedFileCheckTest {
     Files.writeString(tempDir.resolve("r.txt"), content);
   }
 
-  /// Generates the file of these requirements.
+  /// Writes `content` to the input file `r.txt`, and generates the hash-pinned output file from
+  /// that input.
   private void writeRequirementsAndGenerate(String content) throws IOException {
     writeRequirements(content);
     OutputFormat.write(

@@ -103,7 +103,7 @@ class VerifiedFileGeneratorTest {
     assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
   }
 
-  /// As where somebody makes `wheels` in `/tmp` before the user does.
+  /// Simulates another user creating `/tmp/wheels` before the current user does.
   @Test
   void rejectsWheelInDirectoryOwnedByAnotherUser() throws IOException {
     Path otherUsersWheel = wheels.add("foo", "1.0");

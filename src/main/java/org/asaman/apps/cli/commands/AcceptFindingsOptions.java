@@ -24,7 +24,8 @@ import org.asaman.proof.policy.MultiProjectVerificationPolicy;
 import org.asaman.proof.policy.VerificationRunResult;
 import picocli.CommandLine.Option;
 
-/// `--accept`: writes the project's decisions on what a run found.
+/// The `--accept` and `--reason` options, which let the user mark verification findings as accepted
+/// so that later runs pass.
 final class AcceptFindingsOptions {
   @Option(
       names = "--accept",
@@ -52,7 +53,8 @@ final class AcceptFindingsOptions {
         Hint.of("pass --reason TEXT to accept everything"));
   }
 
-  /// Adds and drops the decisions of each project.
+  /// Updates each project's accepted-findings file: adds the findings that the user accepts now,
+  /// and removes obsolete entries.
   void run(
       MultiProjectVerificationPolicy projectPolicies, VerificationRunResult run, Console console) {
     AcceptFindingsPrompt prompt =
@@ -82,7 +84,7 @@ final class AcceptFindingsOptions {
             .map(AcceptFindingsPrompt.PackageFindings::fromReport)
             .flatMap(Optional::stream)
             .toList();
-    // An answer is kept even if the user stops at the next question.
+    // Save each answer immediately, in case the user quits at the next question.
     List<AcceptedFinding> addedFindings =
         reason
             .map(reasonText ->
@@ -93,7 +95,8 @@ final class AcceptFindingsOptions {
                 prompt.promptForPackages(
                     questions,
                     answer -> AcceptedFindingsStore.write(project.file(), answer, Set.of())));
-    // An open finding is shown against the decision that it would replace.
+    // Keep the old entries of packages that still have unaccepted findings, so that the report can
+    // compare each new finding with the previously accepted one.
     Set<ProjectName> undecidedPackages =
         questions.stream()
             .map(AcceptFindingsPrompt.PackageFindings::name)

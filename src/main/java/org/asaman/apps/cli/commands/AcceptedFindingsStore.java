@@ -20,7 +20,8 @@ import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.policy.MultiProjectVerificationPolicy;
 import org.asaman.proof.policy.VerificationPolicy;
 
-/// Finds and writes the files of accepted findings that belong to the targets of a run.
+/// Reads and writes the files in which projects record the verification findings that they have
+/// accepted.
 public final class AcceptedFindingsStore {
   private record ProjectFindings(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
 
@@ -32,9 +33,11 @@ public final class AcceptedFindingsStore {
     this.policy = policy;
   }
 
-  /// Reads them as they are now. Inputs whose files lead to the same place are one project.
+  /// Reads the accepted findings for each lock or requirements file in `targets`. Inputs that share
+  /// an accepted-findings file count as one project.
   ///
-  /// @param fallbackInput a path beside those that count if no file is named
+  /// @param fallbackInput the file that identifies the project if `targets` has no lock or
+  ///   requirements file
   static AcceptedFindingsStore read(
       VerifyTargets targets, Path fallbackInput, VerificationPolicy policy) {
     Map<Path, List<Path>> inputsByFindingsFile = new LinkedHashMap<>();
@@ -53,8 +56,11 @@ public final class AcceptedFindingsStore {
     return new AcceptedFindingsStore(projects, policy);
   }
 
-  /// Pairs the findings of each project with the packages that it lists in these targets. To decide
-  /// on results, pass resolved targets.
+  /// Returns a policy that applies each project's accepted findings only to that project's
+  /// packages.
+  ///
+  /// @param targets the targets to verify; their package lists must already be resolved if the
+  ///   policy will judge results
   MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
     return new MultiProjectVerificationPolicy(
         policy,
@@ -82,7 +88,8 @@ public final class AcceptedFindingsStore {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 
-  /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
+  /// Adds and removes entries in an accepted-findings file, following symbolic links. The file is
+  /// parsed first, so a link cannot be used to overwrite an unrelated file.
   public static void write(
       Path file, List<AcceptedFinding> addedFindings, Set<AcceptedFinding> droppedFindings) {
     if (addedFindings.isEmpty() && droppedFindings.isEmpty()) {

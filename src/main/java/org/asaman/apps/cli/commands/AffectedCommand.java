@@ -20,7 +20,8 @@ import org.asaman.sync.describe.BuildInventory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// `asaman affected`: which wheels were built with a package that turned out to be bad?
+/// Implements `asaman affected`, which lists the wheels that were built with a given package, such
+/// as a compromised build tool.
 @Command(
     name = "affected",
     customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",

@@ -5,7 +5,8 @@ import java.util.TreeSet;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import picocli.CommandLine.Option;
 
-/// The options that select everything in a lock file.
+/// The `--all-groups` and `--all-extras` options, which select every dependency group or extra of a
+/// lock file.
 final class AllGroupsAndExtrasOptions {
   @Option(names = "--all-groups", description = "Take all dependency groups of the lock file.")
   boolean allGroups;

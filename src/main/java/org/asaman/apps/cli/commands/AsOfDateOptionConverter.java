@@ -5,7 +5,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Reads `--as-of`.
+/// Parses the value of `--exclude-newer` (alias `--as-of`), and rejects dates in the future.
 final class AsOfDateOptionConverter implements ITypeConverter<ExcludeNewerCutoff> {
   @Override
   public ExcludeNewerCutoff convert(String text) {

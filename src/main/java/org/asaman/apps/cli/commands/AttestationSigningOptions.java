@@ -12,7 +12,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.evidence.AttestationAuthor;
 import picocli.CommandLine.Option;
 
-/// Who signs the results of a command, and where the signed results go.
+/// The `--sign` and `--evidence` options, which name the signing key and the output directory for
+/// attestations.
 final class AttestationSigningOptions {
   private static final Path DEFAULT_DIRECTORY = Path.of("evidence");
 
@@ -30,7 +31,8 @@ final class AttestationSigningOptions {
               + " evidence; for asaman build, beside each wheel).")
   Optional<Path> directory = Optional.empty();
 
-  /// The key is read, and its passphrase asked for, before the work begins.
+  /// Reads the `--sign` key, if any. Call this before the builds start, because it may prompt for a
+  /// passphrase.
   Optional<SigningKey> readKey(Console console) {
     throwUsageIf(
         directory.isPresent() && keyFile.isEmpty(),
@@ -40,12 +42,14 @@ final class AttestationSigningOptions {
         file -> SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file)));
   }
 
-  /// Who signs now, when the work is done.
+  /// Returns the signer details for an attestation: the key, the asaman version and the current
+  /// time.
   static AttestationAuthor createAuthor(Optional<SigningKey> key) {
     return AttestationAuthor.atCurrentTime(key, AsamanVersion.nameAndVersion());
   }
 
-  /// A folder that came with a project may be a link to anywhere.
+  /// Returns the output directory for attestations. The default `evidence` directory must not be a
+  /// symbolic link, because an untrusted project could point the link anywhere.
   Path resolveDirectory() {
     throwUsageIf(
         directory.isEmpty() && Files.isSymbolicLink(DEFAULT_DIRECTORY),

@@ -8,7 +8,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.input.BaselineRevision;
 import picocli.CommandLine.Option;
 
-/// The option that limits a verification to what a change adds.
+/// The `--since` option, which verifies only the distributions added since a git revision or an
+/// older lock file.
 final class BaselineRevisionOption {
   @Option(
       names = "--since",

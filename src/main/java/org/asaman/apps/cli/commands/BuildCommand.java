@@ -29,7 +29,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman build`, and `asaman` with options alone: builds wheels from source distributions.
+/// Implements `asaman build`, which builds reproducible wheels from source. This command also runs
+/// when the user passes build options without a subcommand.
 @Command(
     name = "build",
     customSynopsis = "asaman build [TARGET...] [OPTIONS]",
@@ -149,7 +150,8 @@ public final class BuildCommand extends ProgramCommand {
     return exitCode;
   }
 
-  /// Beside each wheel, unless there is a folder for it.
+  /// Writes a signed attestation for each built wheel. Attestations go into the `--evidence`
+  /// directory, or by default next to the wheel's build record.
   private void signBuiltWheels(BuildResult result, AttestationAuthor author) {
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = readBuildRecord(wheel);

@@ -24,16 +24,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// What is to be built, and where its build tools come from: the options of `asaman build` and
-/// `asaman stress` alike.
+/// The options of `asaman build` and `asaman stress` that select the packages to build and their
+/// build tools.
 public final class BuildInputOptions {
   private static final Pattern SDIST_NAME_PATTERN =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
 
-  /// The command that needs a lock, whatever the options say.
+  /// The name of the running command, such as `asaman bundle`, if that command always requires a
+  /// lock file. Used in error messages.
   Optional<String> commandRequiringLock = Optional.empty();
 
-  /// The folders of projects.
   final List<Path> projectDirectories = new ArrayList<>();
 
   @Parameters(
@@ -96,7 +96,8 @@ public final class BuildInputOptions {
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  /// What makes a lock necessary, if anything does.
+  /// Returns the name of the option or command that requires a lock file, such as `--locked`.
+  /// Returns empty if the build needs no lock file.
   Optional<String> findOptionRequiringLock() {
     return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
@@ -107,7 +108,8 @@ public final class BuildInputOptions {
                 : Optional.empty());
   }
 
-  /// All source distributions that are named, by themselves or by their folder.
+  /// Returns the sdists named on the command line, followed by the sdists inside the named
+  /// directories.
   List<Path> listSdists() {
     Stream<Path> sdistsInDirectories =
         sdistDirectories.stream()
@@ -118,7 +120,8 @@ public final class BuildInputOptions {
     return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
 
-  /// Where the settings are that count for this.
+  /// Returns the path where the search for project settings starts: the first requirements file or
+  /// target, or `pyproject.toml` by default.
   private Path settingsLookupPath() {
     return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
@@ -128,9 +131,11 @@ public final class BuildInputOptions {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// The options of those settings. Sync's table counts only if its file is the one target.
+  /// Returns the project's settings as command-line arguments. A `[tool.asaman.sync."FILE"]` table
+  /// applies only if FILE is the only target.
   ///
-  /// @param preferProjectDirectory as for [#resolveTargets]
+  /// @param preferProjectDirectory whether the default target is the current project rather than
+  ///   its lock or requirements file
   List<String> readDefaultArguments(boolean preferProjectDirectory) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
@@ -153,10 +158,11 @@ public final class BuildInputOptions {
         .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
-  /// Finds out what the targets are, and checks that it can be built.
+  /// Sorts the positional targets into requirements files, sdists and directories, and validates
+  /// them.
   ///
-  /// @param preferProjectDirectory whether a project itself comes before the file that lists what
-  ///   it installs
+  /// @param preferProjectDirectory whether the default target is the current project rather than
+  ///   its lock or requirements file
   void resolveTargets(boolean preferProjectDirectory) {
     requirementsFiles = new ArrayList<>(requirementsFiles);
     sdistFiles = new ArrayList<>(sdistFiles);
@@ -185,13 +191,13 @@ public final class BuildInputOptions {
     checkUsage();
   }
 
-  /// Whether the only target is a project folder, as for a release.
+  /// Returns true if the only target is one project directory, as `--release` requires.
   boolean isSingleProject() {
     return projectDirectories.size() == 1
         && Stream.of(requirementsFiles, sdistFiles, sdistDirectories).allMatch(List::isEmpty);
   }
 
-  /// Where the release of that project goes by default.
+  /// Returns the project's `dist` directory, where `--release` writes by default.
   Path defaultReleaseDirectory() {
     return projectDirectories.getFirst().resolve("dist").normalize();
   }
@@ -255,7 +261,8 @@ public final class BuildInputOptions {
             : Hint.of("name one of " + String.join(", ", files)));
   }
 
-  /// The project's folder, if a target names one.
+  /// Returns the project directory if `target` is a Python project's directory, `pyproject.toml` or
+  /// `setup.py`.
   static Optional<Path> findProjectDirectory(Path target) {
     return Optional.of(
             target.endsWith("pyproject.toml") || target.endsWith("setup.py")

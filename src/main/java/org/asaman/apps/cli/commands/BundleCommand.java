@@ -16,7 +16,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman bundle`: one file with all that a locked build needs.
+/// Implements `asaman bundle`, which packs all locked sources and build tools into one archive for
+/// offline builds.
 @Command(
     name = "bundle",
     customSynopsis = "asaman bundle [FILE] [-o BUNDLE] [OPTIONS]",

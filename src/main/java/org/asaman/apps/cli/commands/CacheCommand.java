@@ -25,7 +25,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/// `asaman cache`: what is remembered between runs, and how much it may take.
+/// Implements `asaman cache`, which shows the cache's disk usage and can prune or repair the cache.
 @Command(
     name = "cache",
     customSynopsis = "asaman cache [--max-size SIZE] [--unused DAYS] [--repair]",
@@ -38,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
     exitCodeList = "0:all is well",
     footer = {"asaman cache --unused 30", "asaman cache --max-size 5GB"})
 public final class CacheCommand extends ProgramCommand {
-  /// What the parts hold, in the order in which they are shown.
+  /// Maps each cache subdirectory to its description in the disk usage report.
   private static final Map<String, String> SECTION_DESCRIPTIONS =
       Map.of(
           "cas",
@@ -153,7 +153,7 @@ public final class CacheCommand extends ProgramCommand {
     });
   }
 
-  /// Three digits, in units of a thousand.
+  /// Formats a size in decimal units (1 kB is 1000 bytes), such as `1.5 GB` or `320 MB`.
   static String formatSize(long bytes) {
     String[] units = {"bytes", "kB", "MB", "GB", "TB"};
     double size = bytes;
@@ -166,7 +166,7 @@ public final class CacheCommand extends ProgramCommand {
     return String.format(Locale.ROOT, format, size, units[unitIndex]).replace(".0 ", " ");
   }
 
-  /// Reads sizes such as `1.5GB`.
+  /// Parses a size such as `1.5GB` into a number of bytes.
   static final class ByteSizeConverter implements ITypeConverter<Long> {
     private static final Pattern SIZE_PATTERN =
         Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?) ?([kMGT])i?B?", Pattern.CASE_INSENSITIVE);

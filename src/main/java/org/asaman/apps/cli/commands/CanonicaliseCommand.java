@@ -31,7 +31,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `asaman canonicalize`: wheels and sdists with the bytes that any machine would give them.
+/// Implements `asaman canonicalize`, which normalizes the entry order, timestamps and compression
+/// of wheels and sdists. Archives with equal content become byte-identical.
 @Command(
     name = "canonicalize",
     customSynopsis = "asaman canonicalize ARCHIVE... [-o DIR] [--check]",
@@ -74,7 +75,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
       description = "Show errors only.")
   boolean quiet;
 
-  /// The canonical form of one file, and what is different in it.
+  /// A normalized copy of a wheel or sdist, with a description of each change from the original.
   private record CanonicalArchive(Path file, Digest digest, List<String> changes) {}
 
   @Override
@@ -104,7 +105,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
     return exitCode;
   }
 
-  /// What the specification of SOURCE_DATE_EPOCH asks of every program that writes times.
+  /// Returns the `SOURCE_DATE_EPOCH` variable in seconds, or asaman's default if unset. The
+  /// SOURCE_DATE_EPOCH specification requires tools that write timestamps to honor the variable.
   private long readEpochFromEnvironment() {
     String text = console.environment().getOrDefault("SOURCE_DATE_EPOCH", "");
     if (text.isEmpty()) {
@@ -117,7 +119,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
     return Long.parseLong(text);
   }
 
-  /// Whether the file's bytes are others than those of its canonical form.
+  /// Normalizes one archive and, unless `--check` is set, writes the result. Returns true if the
+  /// normalized archive differs from the original.
   private boolean canonicalise(Path file, long epochSeconds) {
     boolean inPlace = outputDirectory.isEmpty() && !checkOnly;
     if (!Files.isRegularFile(file)) {
@@ -154,8 +157,11 @@ public final class CanonicaliseCommand extends ProgramCommand {
     }
   }
 
-  /// A copy that nobody else can exchange while it is read. What takes the place of a file is made
-  /// of that very file, not of what a link leads to.
+  /// Copies `file` into a private directory, so that nobody can swap the file while asaman reads
+  /// it.
+  ///
+  /// @param inPlace whether `file` will be overwritten; symbolic links are then not followed, so
+  ///   another file's content cannot end up in `file`
   private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean inPlace)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
@@ -195,7 +201,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
     }
   }
 
-  /// What is wrong with the copy is wrong with the file.
+  /// Replaces the temporary copy's path in `problem`, so that the error message names the user's
+  /// original file.
   private static Problem withOriginalPath(Problem problem, String copyPath, String originalPath) {
     return switch (problem) {
       case Problem.Multiple(List<Problem> problems) ->
@@ -215,7 +222,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
     };
   }
 
-  /// Puts the canonical form of a file into the output folder, or in the place of the file.
+  /// Copies the normalized archive into the `--output` directory. Without `--output`, replaces the
+  /// original file.
   private void writeOutput(Path canonicalFile, Path originalFile) {
     Path target =
         outputDirectory

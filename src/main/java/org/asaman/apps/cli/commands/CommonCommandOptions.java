@@ -31,9 +31,10 @@ import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/// The options that the commands share: the index, the interpreter, how builds run.
+/// The options shared by most commands, such as the package index, Python interpreter, sandbox and
+/// cache directory.
 public final class CommonCommandOptions {
-  /// A year, in seconds.
+  /// The largest allowed `--timeout`: one year.
   private static final long MAX_TIMEOUT_SECONDS = 31_536_000;
 
   @Option(
@@ -170,7 +171,8 @@ public final class CommonCommandOptions {
       description = "Show errors only.")
   public boolean quiet;
 
-  /// Set by `asaman serve`.
+  /// The port that this process listens on when running as `asaman serve`. Empty for all other
+  /// commands.
   OptionalInt localServerPort = OptionalInt.empty();
 
   void checkUsage() {
@@ -195,7 +197,8 @@ public final class CommonCommandOptions {
     throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", Hint.of("use one"));
   }
 
-  /// Parses an option's value in a converter. picocli adds the option's name to the error.
+  /// Runs `parser`, and rethrows an `IllegalArgumentException` as a picocli conversion error.
+  /// Picocli then adds the option's name to the message.
   static <T> T parseOptionValue(Supplier<T> parser) {
     try {
       return parser.get();
@@ -215,7 +218,7 @@ public final class CommonCommandOptions {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// The folder that was named, else where the system's programs have their caches.
+  /// Returns the `--cache-dir` value, or the platform's default, such as `~/.cache/asaman`.
   Path resolveCacheDirectory(Map<String, String> environment) {
     return cacheDirectory.orElseGet(
         () -> defaultCacheDirectory(environment, OperatingSystem.current()));
@@ -226,7 +229,8 @@ public final class CommonCommandOptions {
         system.cacheHome(environment), "XDG_CACHE_HOME", "--cache-dir");
   }
 
-  /// Where a server keeps its results and its key.
+  /// Returns the default directory for the results and signing key of `asaman serve`, such as
+  /// `~/.local/share/asaman`.
   static Path defaultDataDirectory(Map<String, String> environment) {
     return resolveAsamanSubdirectory(
         OperatingSystem.current().dataHome(environment), "XDG_DATA_HOME", "--data");
@@ -242,22 +246,25 @@ public final class CommonCommandOptions {
                 Hint.of("name a folder with " + option)));
   }
 
-  /// What is asked of a run that only reads these requirements files.
+  /// Creates a build request whose only inputs are the given requirements files.
   public BuildRequest createRequest(List<Path> requirementsFiles, RemoteServerOptions servers) {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.requirementsFiles = requirementsFiles;
     return createRequest(inputOptions, WheelRepairSettings.NONE, servers);
   }
 
-  /// What is asked of a run that brings no wheels to the user.
+  /// Creates a build request with default output settings, for commands that write no wheels, such
+  /// as `asaman lock`.
   public BuildRequest createRequest(
       BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
     return createRequest(
         inputOptions, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
   }
 
-  /// What is asked of a run; `outputDirectory`, `keepRawWheels` and `layout` are as in
-  /// [BuildSettings].
+  /// Creates a build request from the shared command-line options and the given input and output
+  /// settings.
+  ///
+  /// @param keepRawWheels whether to keep each wheel exactly as the build backend wrote it
   public BuildRequest createRequest(
       BuildInputOptions inputOptions,
       Path outputDirectory,

@@ -9,7 +9,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/// The options that pin the compilers.
+/// The `--toolchain`, `--hermetic` and `--platform` options, which select compilers from
+/// conda-forge instead of the host's compilers.
 final class CompilerPinningOptions {
   @Option(
       names = "--toolchain",

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `asaman diff`: how alike two wheels or sdists are, and in what they differ.
+/// Implements `asaman diff`, which shows the differences between two wheels or two sdists.
 @Command(
     name = "diff",
     customSynopsis = "asaman diff A B [--json FILE] [--html FILE]",
@@ -55,7 +55,8 @@ public final class DiffCommand extends ProgramCommand {
     return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// What the records say, where there are two.
+  /// Compares the build inputs listed in the build record files next to the two archives. Returns
+  /// an empty list if either record is missing.
   private List<BuildInputDifference> compareBuildInputs() {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);
@@ -65,10 +66,11 @@ public final class DiffCommand extends ProgramCommand {
         : List.of();
   }
 
-  /// The grade, differing inputs, then what differs by member.
+  /// Prints the overall result, then the differing build inputs, then the differences for each
+  /// archive member.
   private void printComparison(
       ArchiveComparisonResult comparison, List<BuildInputDifference> inputDifferences) {
-    // In the results of verify, `equivalent` is about machine code.
+    // Print "same files", because `asaman verify` uses "equivalent" for matching machine code.
     Object similarityLabel =
         comparison.grade() == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : comparison.grade();
     console.printLine(similarityLabel + ": " + comparison.left() + " and " + comparison.right());
@@ -105,7 +107,7 @@ public final class DiffCommand extends ProgramCommand {
   private void printDifference(ArchiveDifference difference) {
     console.printLine("  " + difference.kind() + " " + difference.place());
     boolean isArchive = difference.kind() == ArchiveDifference.Kind.ARCHIVE;
-    // A line that itself says what one side has.
+    // Print the left and right values only if the diff lines do not already show them.
     boolean linesShowValues =
         difference.lines().stream().anyMatch(line -> isArchive || line.matches("[-+].*"));
     if (!linesShowValues) {
@@ -123,7 +125,7 @@ public final class DiffCommand extends ProgramCommand {
     }
   }
 
-  /// A line that says what one side has, or both.
+  /// Prints an indented diff line, in red for a removal (`-`) and in green for an addition (`+`).
   private void printDiffLine(String line) {
     String colour = line.startsWith("-") ? "red" : line.startsWith("+") ? "green" : "";
     console.printStyledLine("    ", line, colour);

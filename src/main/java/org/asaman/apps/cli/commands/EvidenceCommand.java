@@ -40,7 +40,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `asaman evidence`: all that somebody else needs to check the wheels of an application.
+/// Implements `asaman evidence`, which verifies an application's wheels and writes a zip file for
+/// auditors. The zip holds the results, the sdists and an SBOM.
 @Command(
     name = "evidence",
     customSynopsis = "asaman evidence [TARGET...] -o FILE.zip [OPTIONS]",
@@ -59,7 +60,7 @@ public final class EvidenceCommand extends VerifyCommand {
   private Path archiveFile = Path.of("evidence.zip");
 
   public EvidenceCommand() {
-    alwaysRebuild = true; // or there would be no word on how a wheel is built
+    alwaysRebuild = true; // Only a local rebuild reveals the build inputs for the SBOM.
   }
 
   @Override
@@ -93,7 +94,7 @@ public final class EvidenceCommand extends VerifyCommand {
             service.store(), downloader, AttestationSigningOptions.createAuthor(key));
     attestationWriter.writeTo(archive.attestations());
     attestationWriter.results().stream()
-        .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
+        .filter(wheel -> wheel.artifact().release().isPresent()) // Skip directories.
         .forEach(wheel ->
             archive.addWheel(
                 createSbomEntry(wheel, attestationWriter, downloader),
@@ -129,7 +130,9 @@ public final class EvidenceCommand extends VerifyCommand {
     console.status("wrote " + archiveFile);
   }
 
-  /// Gets files by their hashes, from wherever the index lists them now.
+  /// Downloads distributions from the package index by their SHA-256 hash.
+  ///
+  /// @param failedDownloads collects the names of the files that could not be downloaded
   private record DistributionDownloader(
       PackageIndexClient index, DiskCacheStore store, SortedSet<String> failedDownloads)
       implements AuditEvidenceArchiveWriter.SdistFetcher {

@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `asaman-generate`: a requirements file with the hashes of the wheels built from source.
+/// Implements `asaman-generate`, which writes a requirements file with the hashes of the locally
+/// built wheels.
 @Command(
     name = "asaman-generate",
     customSynopsis = {
@@ -136,7 +137,8 @@ public final class GenerateCommand extends ProgramCommand {
     return ExitCode.OK;
   }
 
-  /// Checks every file, and reports the problems of all at once.
+  /// Checks that every generated file is up to date, and throws one exception that lists all
+  /// problems.
   private void checkGeneratedFiles() throws InterruptedException {
     List<Path> inputs = requirementsFiles.stream().map(OutputFormat::inputOf).distinct().toList();
     throwUsageIf(
@@ -145,7 +147,8 @@ public final class GenerateCommand extends ProgramCommand {
         Hint.of("leave it out"));
     Path defaultWheelDirectory =
         UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
-    // A pylock.toml is of no use without the wheels that it names by their paths.
+    // Only the requirements format can be checked without wheels: a pylock.toml refers to wheels by
+    // path.
     boolean skipHashCheck =
         wheelDirectory.isEmpty()
             && format == OutputFormat.REQUIREMENTS
@@ -216,7 +219,8 @@ public final class GenerateCommand extends ProgramCommand {
                         .collect(Collectors.joining(", "))));
   }
 
-  /// What writes the file that is checked.
+  /// Returns the shell command that regenerates an outdated file: the current command without
+  /// `--check`.
   private String formatRegenerateCommand(Path requirementsFile) {
     Stream<String> options =
         spec.commandLine().getParseResult().matchedOptions().stream()

@@ -9,9 +9,11 @@ import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options that choose among the groups and extras of a lock file.
+/// The options that select dependency groups and extras of a lock file, such as `--group` and
+/// `--extra`.
 final class GroupAndExtraOptions {
-  /// Empties a list, as in pip.
+  /// The option value that discards all earlier values of a repeated option, as in pip's
+  /// `--only-binary :none:`.
   static final String CLEAR_LIST_VALUE = ":none:";
 
   @Option(
@@ -28,7 +30,8 @@ final class GroupAndExtraOptions {
 
   @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
-  /// @param dependencyFiles the locks and requirements files of the run
+  /// Returns the groups and extras selected on the command line. Naming a group or extra is a usage
+  /// error if `dependencyFiles` is empty.
   GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean installed) {
     GroupAndExtraSelection selection =
         selectAllOptions.toSelection(
@@ -40,7 +43,8 @@ final class GroupAndExtraOptions {
     return selection;
   }
 
-  /// Named groups replace the recorded groups, and named extras the recorded extras.
+  /// Returns `savedSelection` with the command-line options applied. Groups and extras are replaced
+  /// independently, so `--group` leaves the saved extras unchanged.
   GroupAndExtraSelection overrideSavedSelection(
       GroupAndExtraSelection savedSelection, List<Path> dependencyFiles) {
     GroupAndExtraSelection commandLineSelection = toSelection(dependencyFiles, false);

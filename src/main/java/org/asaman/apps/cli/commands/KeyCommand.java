@@ -21,7 +21,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `asaman key`: makes a key to sign results with, and shows its public half.
+/// Implements `asaman key`, which generates a signing key or prints the public key of an existing
+/// key file.
 @Command(
     name = "key",
     customSynopsis = {"asaman key new FILE", "       asaman key show FILE"},
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
 public final class KeyCommand extends ProgramCommand {
   private static final String PASSPHRASE_VARIABLE = "ASAMAN_KEY_PASSPHRASE";
 
-  /// What to do with a key.
+  /// The first argument of `asaman key`: `new` generates a key, and `show` prints a public key.
   enum Action {
     NEW,
     SHOW;
@@ -77,7 +78,8 @@ public final class KeyCommand extends ProgramCommand {
     return key.verifyingKey();
   }
 
-  /// Writes a key that only its owner can read.
+  /// Writes the key as a new PEM file that only its owner can read. Fails if the file already
+  /// exists.
   static void writePrivateKey(Path keyFile, SigningKey key, char[] passphrase) {
     byte[] pemBytes = key.toPem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
@@ -108,7 +110,8 @@ public final class KeyCommand extends ProgramCommand {
     return passphrase;
   }
 
-  /// What a key is encrypted with.
+  /// Returns the key's passphrase from `ASAMAN_KEY_PASSPHRASE`, or prompts on the terminal if the
+  /// variable is unset.
   static char[] readPassphrase(Console console, Path keyFile) {
     String environmentPassphrase = console.environment().get(PASSPHRASE_VARIABLE);
     return environmentPassphrase != null

@@ -32,7 +32,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman lock`: writes down every input of the builds of a requirements file.
+/// Implements `asaman lock`, which pins the sdists and build tools of a requirements file or
+/// project in a `.build.toml` file.
 @Command(
     name = "lock",
     customSynopsis = "asaman lock [FILE | FOLDER] [OPTIONS]",

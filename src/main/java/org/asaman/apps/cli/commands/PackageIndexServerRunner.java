@@ -62,7 +62,8 @@ import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.proof.verify.WheelVerificationResultJson;
 import org.asaman.proof.verify.WheelVerificationService;
 
-/// A server, from its start until somebody stops it.
+/// Runs the package index server of `asaman serve`, and executes the verification and build jobs
+/// that the server queues.
 final class PackageIndexServerRunner implements ServerJobExecutor {
   private static final int STARTUP_QUEUE_PRIORITY = 10;
   private static final long POLL_INTERVAL_MILLIS = 300;
@@ -78,7 +79,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
   private final VerificationPolicy policy;
   private final Set<ProgressEvent> reportedMessages = ConcurrentHashMap.newKeySet();
 
-  /// What installers take; nothing is built with it.
+  /// Supplies the package index, target Python and requirements for looking up wheels. No build
+  /// runs in this session.
   private final WheelBuildService.RebuildSession lookupSession;
 
   private final InstallableWheelFinder wheelFinder;
@@ -111,7 +113,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
                     BooleanVerificationSetting.STRICT,
                     options.policy == UnverifiedWheelServingPolicy.STRICT));
     options.machineCodeOption.checkEnabledIfRequired(policy);
-    // A server builds what strangers ask for, so output earns a build no more time.
+    // Untrusted clients trigger these builds. Use a fixed timeout, so that a build cannot keep
+    // running by printing output.
     options.commonOptions.timeoutSeconds =
         options.commonOptions.timeoutSeconds.or(
             () -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
@@ -146,7 +149,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         createDeduplicatingListener());
   }
 
-  /// Every wheel is verified as if it was the only one: what is true of all is said once.
+  /// Returns a listener that drops repeated notes and warnings. Each wheel is verified separately,
+  /// so general warnings would otherwise appear once per wheel.
   private ProgressListener createDeduplicatingListener() {
     return event -> {
       if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning)
@@ -203,7 +207,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     }
   }
 
-  /// Where this machine reaches it.
+  /// Returns the URL at which a client on this machine reaches the server, such as
+  /// `http://127.0.0.1:8080/`.
   private String formatLocalUrl(int port) {
     String host =
         switch (options.host) {
@@ -218,7 +223,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         + "/";
   }
 
-  /// A build server is given more to do than this machine could.
+  /// Returns the `--jobs` value. With a remote build server, returns the larger of `--jobs` and
+  /// `--remote-jobs`.
   private int maxConcurrentJobs() {
     return options.remoteOptions.serverUrls.isEmpty()
         ? options.commonOptions.jobs
@@ -227,7 +233,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
             options.remoteOptions.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
-  /// Waits until all that the files list is verified, by whatever server, and reports it.
+  /// Queues the packages of the `-r` files for verification, waits for the results and prints a
+  /// report. Other servers that share the database may do part of the work.
   private void verifyStartupRequirements(PackageIndexServer server) throws InterruptedException {
     List<RequirementLine> lines =
         lookupSession.inputs().stream().flatMap(input -> input.lines().stream()).toList();
@@ -286,11 +293,11 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
               file -> listener.warn(dependency.release().displayName() + ": " + file.describe()));
       return selection.leftOut().stream();
     } catch (AsamanException _) {
-      return Stream.empty(); // asking the server for it has reported this
+      return Stream.empty(); // enqueueRequirement already reported this error.
     }
   }
 
-  /// Ends the rows of what runs: from now on, each result is a line.
+  /// Closes the live progress display. Later events are printed as plain lines.
   private void switchToPlainOutput() {
     progress.close();
     listener =
@@ -299,7 +306,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
             : ProgressDisplay.createPlainText(options.console, options.commonOptions.verbose);
   }
 
-  /// Nothing is asked of what no index has.
+  /// Queues the files of a requirement for verification, and returns their SHA-256 hashes.
+  /// Requirements that do not come from an index, such as URLs, are skipped.
   private List<String> enqueueRequirement(PackageIndexServer server, RequirementLine line) {
     if (line.target() instanceof RequirementTarget.Unbuildable unbuildableTarget) {
       listener.warn(
@@ -343,7 +351,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     return wheelFinder.listInstallableFiles(dependency);
   }
 
-  /// With new builds each time: what they remember is right for minutes, not for months.
+  /// Verifies one wheel and writes a signed attestation. Each call uses a new verifier, because a
+  /// verifier's in-memory caches would go stale in a long-running server.
   @Override
   public WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException {
     try (DiskCacheStore _ = openCacheLease()) {
@@ -359,7 +368,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
                   WheelName.parse(wheel.filename()),
                   wheel.sha256(),
                   wheel.result().isPresent() && !needsOnlyRepositoryCheck);
-      synchronized (this) { // the pages of the folder list what is there
+      synchronized (this) { // Writing also updates the directory's shared index pages.
         new VerificationAttestationWriter(List.of(result), List.of(), service.store())
             .writeTo(
                 new AttestationFolder(
@@ -374,7 +383,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     }
   }
 
-  /// What is used from now on stays in the store until this is closed.
+  /// Opens a cache handle that protects the files used from now on against cache cleanup. Closing
+  /// the handle ends the protection.
   private DiskCacheStore openCacheLease() {
     return DiskCacheStore.open(service.store().root());
   }

@@ -12,7 +12,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options that say which packages of a lock file are built.
+/// The options that select which packages of a lock file are built from source, such as `--group`
+/// and `--only-binary`.
 final class PackageSelectionOptions {
   @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
 
@@ -25,10 +26,12 @@ final class PackageSelectionOptions {
           "Take the published wheel of this package, checked by its hash. NAME:PLATFORM or NAME:PYTHON takes it for one platform or Python. May be repeated.")
   List<String> onlyBinary = List.of();
 
-  /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
+  /// The project's saved groups, extras and `only-binary` packages, if the command has already
+  /// loaded them. If empty, [#resolveSelection] reads them from disk.
   Optional<DependencySelectionOptions> savedSelection = Optional.empty();
 
-  /// The options, over the choice of a synced project.
+  /// Returns the project's saved groups, extras and `only-binary` packages with the command-line
+  /// options applied.
   DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
     DependencySelectionOptions previousSelection =
         savedSelection.orElseGet(() ->

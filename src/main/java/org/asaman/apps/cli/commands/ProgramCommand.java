@@ -14,17 +14,19 @@ import org.asaman.engine.service.WheelBuildService;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// A command of the program: its options are fields that picocli fills in.
+/// The base class of all asaman commands. Subclasses declare their options as picocli fields and
+/// return the exit code from `call()`.
 public abstract class ProgramCommand implements Callable<Integer> {
   public Console console = new Console(Map.of(), System.out, System.err);
 
-  /// The command, as it is run from a console.
+  /// Attaches this command to the given console, and returns a picocli parser for the command.
   public CommandLine createCommandLine(Console commandConsole) {
     console = commandConsole;
     return new CommandLine(this);
   }
 
-  /// Removes options that a command inherits, but has no use for.
+  /// Removes the named options from `commandLine`. Commands use this to drop inherited options that
+  /// they do not support.
   static CommandLine removeOptions(CommandLine commandLine, String... optionNames) {
     CommandSpec command = commandLine.getCommandSpec();
     for (String name : optionNames) {
@@ -33,24 +35,27 @@ public abstract class ProgramCommand implements Callable<Integer> {
     return commandLine;
   }
 
-  /// A file beside which the settings of the project are that this is about, if it is about one.
+  /// Returns the file where the search for project settings starts, such as the lock file. The
+  /// default is empty, so no settings are read.
   public Optional<Path> settingsLookupPath() {
     return Optional.empty();
   }
 
-  /// The options that those settings give.
+  /// Returns the project's settings as command-line arguments, such as `--python=3.12`. The user's
+  /// own arguments take precedence.
   public List<String> readDefaultArguments() {
     return settingsLookupPath()
         .map(file -> UnixFileOwnership.readConfigBeside(file).forInput(file).options())
         .orElse(List.of());
   }
 
-  /// What a command has the engine do.
+  /// The part of a command that needs an open build service and progress display.
   public interface BuildServiceTask<T> {
     T run(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
   }
 
-  /// Has the engine do something: progress is shown, and Ctrl-C ends it tidily.
+  /// Runs `task` with a new build service and progress display, and closes both afterwards. Ctrl-C
+  /// interrupts the task cleanly.
   public <T> T runWithBuildService(CommonCommandOptions commonOptions, BuildServiceTask<T> task)
       throws InterruptedException {
     commonOptions.checkUsage();

@@ -14,7 +14,8 @@ import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.RemoteExecutionConfig;
 import picocli.CommandLine.Option;
 
-/// What the command line and the environment say of remote execution servers.
+/// The `--remote*` options and `ASAMAN_REMOTE*` environment variables, which configure remote build
+/// and cache servers.
 final class RemoteExecutionOptions {
   private static final String VARIABLE_PREFIX = "ASAMAN_REMOTE";
 
@@ -96,7 +97,8 @@ final class RemoteExecutionOptions {
         readEnvironmentConfig(environment));
   }
 
-  /// What the environment says; several pairs are lines of one variable.
+  /// Reads the `ASAMAN_REMOTE*` environment variables. The header and property variables hold one
+  /// `NAME=VALUE` pair per line.
   private static RemoteExecutionConfig readEnvironmentConfig(Map<String, String> environment) {
     Function<String, Optional<String>> readVariable =
         suffix ->
@@ -130,7 +132,8 @@ final class RemoteExecutionOptions {
     SortedMap<String, String> pairs = new TreeMap<>();
     for (String assignment : assignments) {
       int equalsIndex = assignment.indexOf('=');
-      throwUsageIf(equalsIndex < 1, settingName + " holds no NAME=VALUE"); // it may be a secret
+      // Never print the value, which may be a secret.
+      throwUsageIf(equalsIndex < 1, settingName + " holds no NAME=VALUE");
       pairs.put(assignment.substring(0, equalsIndex), assignment.substring(equalsIndex + 1));
     }
     return pairs;

@@ -31,7 +31,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman sbom`: lists all that the wheels of an application contain, for scanners.
+/// Implements `asaman sbom`, which writes a CycloneDX SBOM of the packages, bundled libraries and
+/// Rust crates in an application's wheels.
 @Command(
     name = "sbom",
     customSynopsis = "asaman sbom [FILE] [OPTIONS]",
@@ -83,7 +84,9 @@ public final class SbomCommand extends ProgramCommand {
         "--toolchain-mirror");
   }
 
-  /// The settings `output` and `python` are about the builds, and mean something else here.
+  /// Returns the project's settings as arguments, except `--output` and `--python`. Those two
+  /// settings configure builds, whereas in `asaman sbom` the options name the SBOM file and filter
+  /// its content.
   @Override
   public List<String> readDefaultArguments() {
     return projectLayout.get().settings().options().stream()

@@ -28,7 +28,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman serve`: an index that says of each wheel whether it matches its source.
+/// Implements `asaman serve`, which runs a proxy package index that verifies each requested wheel
+/// against its sdist.
 @Command(
     name = "serve",
     customSynopsis = "asaman serve [-r FILE] [OPTIONS]",
@@ -141,7 +142,8 @@ public final class ServeCommand extends ProgramCommand {
     return Optional.of(primaryInputFile());
   }
 
-  /// The file beside which the settings are.
+  /// Returns the first `-r` file, or `pyproject.toml` by default. The search for project settings
+  /// starts at this file.
   Path primaryInputFile() {
     return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }
@@ -210,7 +212,8 @@ public final class ServeCommand extends ProgramCommand {
     return SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file));
   }
 
-  /// Where the lines of `--log` go.
+  /// Appends log lines to the `--log` file, or prints them for `--log -`. Without `--log`, the
+  /// lines are discarded.
   final class JsonLogWriter implements Consumer<String>, AutoCloseable {
     private final Optional<PrintWriter> fileWriter =
         logDestination.filter(name -> !name.equals("-")).map(name -> openForAppend(Path.of(name)));

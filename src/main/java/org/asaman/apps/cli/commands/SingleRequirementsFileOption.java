@@ -15,7 +15,7 @@ import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The requirements file of a command that takes one.
+/// The `FILE` argument (or `-r FILE`) of commands that take a single requirements or lock file.
 final class SingleRequirementsFileOption {
   @Parameters(
       paramLabel = "FILE",
@@ -36,7 +36,8 @@ final class SingleRequirementsFileOption {
     return allFiles().isEmpty();
   }
 
-  /// Where the settings are that count for this.
+  /// Returns the path where the search for project settings starts: the requirements or lock file,
+  /// or else the project's `pyproject.toml`.
   Path settingsLookupPath() {
     return isEmpty()
         ? findDefaultFile().orElse(Path.of("pyproject.toml"))
@@ -56,7 +57,8 @@ final class SingleRequirementsFileOption {
                 "this folder has no requirements or lock file", Hint.of("name one")));
   }
 
-  /// The project that is named instead of a file, or this one if it has no such file.
+  /// Returns the project directory if the argument names a project rather than a file. Without an
+  /// argument, returns the current project only if it has no requirements or lock file.
   public Optional<Path> findProjectDirectory() {
     if (isEmpty()) {
       return findDefaultFile().isPresent()
@@ -68,13 +70,14 @@ final class SingleRequirementsFileOption {
         : Optional.empty();
   }
 
-  /// The file of the current folder.
+  /// Finds the requirements or lock file in the current directory.
   private static Optional<Path> findDefaultFile() {
     return BuildInputOptions.findDefaultDependencyFile()
         .or(() -> DependencyFileFinder.findLowPriorityLock(Path.of("")));
   }
 
-  /// The project of this file or folder, or else of the current folder.
+  /// Returns the layout of the project that the file or directory argument belongs to. The default
+  /// is the current directory.
   ProjectLayout resolveProjectLayout() {
     Path path = isEmpty() ? Path.of("") : resolveFile().normalize();
     if (Files.isDirectory(path)) {

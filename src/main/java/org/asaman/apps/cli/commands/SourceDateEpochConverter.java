@@ -5,8 +5,8 @@ import org.asaman.engine.service.request.BuildSettings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Reads `--sde`: seconds since 1970, an ISO date (its beginning in UTC), or an ISO date and time
-/// with its offset.
+/// Parses `--source-date-epoch` into seconds since 1970. Accepts a number of seconds, an ISO date
+/// (midnight UTC), or an ISO date and time with an offset.
 public final class SourceDateEpochConverter implements ITypeConverter<Long> {
   private static final long MAX_EPOCH_SECONDS =
       ExcludeNewerCutoff.parse("2107-12-31").instant().getEpochSecond();

@@ -32,7 +32,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `asaman stress`: proves that wheels are reproducible, or names what they depend on.
+/// Implements `asaman stress`, which rebuilds wheels under different conditions, such as another
+/// clock or CPU count, and reports which conditions change a wheel.
 @Command(
     name = "stress",
     customSynopsis = "asaman stress [TARGET...] [OPTIONS]",
@@ -130,8 +131,8 @@ public final class StressCommand extends ProgramCommand {
         .printResults(verdicts);
   }
 
-  /// A project is built as `asaman build --release` builds it, so the verdicts are about the files
-  /// that get uploaded.
+  /// Creates the build request. A single project is built as by `asaman build --release`, so that
+  /// the check covers the files that would be uploaded.
   private BuildRequest createRequest() {
     RemoteServerOptions servers = remoteOptions.toServerOptions(console.environment());
     return inputOptions.isSingleProject() && !inputOptions.noIsolation
@@ -158,7 +159,7 @@ public final class StressCommand extends ProgramCommand {
                 store.verifiedPath(new Digest(record.wheel().sha256(), record.wheel().size()))));
   }
 
-  /// Whether everybody gets the same wheel of a project, by `asaman.backend`.
+  /// Returns true if the project's `pyproject.toml` sets `build-backend` to `asaman.backend`.
   private static boolean usesAsamanBackend(Path project) {
     Path file = project.resolve("pyproject.toml");
     return Files.isRegularFile(file)

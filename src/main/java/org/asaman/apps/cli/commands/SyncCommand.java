@@ -40,7 +40,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `asaman sync`: from your lock to an environment of your own wheels.
+/// Implements `asaman sync`, which builds the packages of a lock file from source and installs the
+/// wheels into the project's environment.
 @Command(
     name = "sync",
     customSynopsis = "asaman sync [FILE] [OPTIONS]",
@@ -134,7 +135,8 @@ public final class SyncCommand extends ProgramCommand {
 
   private final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
-  /// The output folder comes from [ProjectLayout#output].
+  /// Returns the project's settings as arguments. Omits `--output`, because [ProjectLayout#output]
+  /// supplies the default output directory.
   @Override
   public List<String> readDefaultArguments() {
     return projectLayout.get().settings().options().stream()
@@ -256,7 +258,7 @@ public final class SyncCommand extends ProgramCommand {
     return locked ? request.withSelectionAsPart() : request;
   }
 
-  /// The command as the user typed it, without logins and tokens.
+  /// Returns the command that the user typed, shell-quoted and with credentials redacted.
   private List<String> redactedCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
@@ -272,7 +274,8 @@ public final class SyncCommand extends ProgramCommand {
             () -> PackageIndexOptions.parseLocation(text),
             "--wheels-from: ",
             Hint.of("name an index, a folder or an address"));
-    // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
+    // Reject a mistyped URL that was parsed as a local path. Messages print paths in full, which
+    // would leak credentials in the URL.
     throwUsageIf(
         PackageIndexOptions.localPath(url)
             .filter(path ->
@@ -286,7 +289,8 @@ public final class SyncCommand extends ProgramCommand {
     return url;
   }
 
-  /// Hides the line of each finished wheel, as the list of changes names them at the end.
+  /// Forwards an event to the progress display. Without `--verbose`, successful builds are only
+  /// counted, because the final summary lists them.
   private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
     switch (event) {
       case ProgressEvent.Finished finishedEvent

@@ -10,9 +10,10 @@ import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import picocli.CommandLine.Option;
 
-/// `--upgrade [NAME]`, for `asaman lock` and `asaman sync`.
+/// The `--upgrade [NAME]` option of `asaman lock` and `asaman sync`.
 final class UpgradePackagesOption {
-  /// Stands for every project, as in pip.
+  /// The value of `--upgrade` without a name, which upgrades every package. The spelling comes from
+  /// pip.
   private static final String ALL_PACKAGES = ":all:";
 
   @Option(
@@ -24,7 +25,8 @@ final class UpgradePackagesOption {
           "Pin everything again, or only this package, build tool or bundled library. May be repeated.")
   List<String> packageNames = List.of();
 
-  /// In `--upgrade FILE`, that is the file to lock unless another is named.
+  /// Reinterprets `--upgrade requirements.txt` as `requirements.txt --upgrade`, because picocli
+  /// takes the file for a package name. Does nothing if the user named another input file.
   void moveFileArgumentsTo(SingleRequirementsFileOption inputFileOption) {
     if (inputFileOption.isEmpty()) {
       List<Path> files =

@@ -15,7 +15,7 @@ import org.asaman.apps.report.VerificationTextFormatter;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
-/// Prints a verification in the format that `--format` names.
+/// Prints the verification report as text, JSON, Markdown or SARIF, as selected by `--format`.
 final class VerificationReportPrinter {
   enum ReportFormat {
     TEXT,

@@ -64,7 +64,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `asaman verify`: does the wheel I install match its source?
+/// Implements `asaman verify`, which checks that wheels match their sdists and, optionally, their
+/// git repositories.
 @Command(
     name = "verify",
     customSynopsis = "asaman verify [TARGET...] [OPTIONS]",
@@ -177,8 +178,8 @@ public class VerifyCommand extends ProgramCommand {
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  /// Without the options whose values this finds out for each wheel, and with its own meaning of
-  /// others.
+  /// Creates the parser, and adapts the shared options and their help to verification. For example,
+  /// `--source-date-epoch` is removed because the timestamp is detected for each wheel.
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
     CommandLine commandLine =
@@ -208,7 +209,8 @@ public class VerifyCommand extends ProgramCommand {
     command.addOption(option.toBuilder().description(description).build());
   }
 
-  /// The targets that are the output folder of a project with generated files.
+  /// Maps each target argument to the project's wheel output directories. The list is empty if the
+  /// target is not such a directory.
   private final Supplier<Map<String, List<SyncOutputFolder>>> outputDirectoriesByTarget =
       new Lazy<>(() -> {
         Map<String, List<SyncOutputFolder>> directoriesByTarget = new LinkedHashMap<>();
@@ -231,7 +233,8 @@ public class VerifyCommand extends ProgramCommand {
     return distinctOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
-  /// The targets that no plan covers.
+  /// Returns the target arguments, except wheel directories written by `asaman sync`, which are
+  /// verified separately.
   private List<String> targetsExceptSyncOutputs() {
     return targets.stream()
         .filter(target ->
@@ -247,7 +250,8 @@ public class VerifyCommand extends ProgramCommand {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// Sync's table says nothing of published wheels.
+  /// Returns the project's settings as arguments. Ignores `[tool.asaman.sync]`, which configures
+  /// local builds and does not apply to published wheels.
   @Override
   public List<String> readDefaultArguments() {
     return UnixFileOwnership.readConfigBeside(settingsLookupPath().orElseThrow()).options();
@@ -340,10 +344,11 @@ public class VerifyCommand extends ProgramCommand {
     }
   }
 
-  /// What the command line and the settings ask for, after validation.
+  /// The validated inputs of one `asaman verify` run, from the command line and the project's
+  /// settings.
   ///
-  /// @param localWheels the content of `--wheels DIR`
-  /// @param projectFile the file whose settings apply
+  /// @param localWheels the locally built wheels in the `--wheels` directory
+  /// @param projectFile the file where the search for project settings starts
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
@@ -380,7 +385,8 @@ public class VerifyCommand extends ProgramCommand {
     checkRebuildMode(config);
     Optional<SigningKey> key = signingOptions.readKey(console);
     checkSamePolicy(selectedTargets, config);
-    // Who signs here counts already.
+    // Remove the local signing key from the trusted builders, so that this machine is not counted
+    // twice.
     Optional<TrustedBuildersConfig> trustedBuilders =
         config
             .trust()
@@ -500,7 +506,8 @@ public class VerifyCommand extends ProgramCommand {
             wheel.localRebuild().recipe().ifPresent(recipe -> writeRecipe(recipe, directory))));
   }
 
-  /// Lets the user accept findings, and decides again with the updated files.
+  /// Lets the user accept findings, and then re-evaluates the verification result against the
+  /// updated accepted-findings files.
   private VerificationRunResult acceptFindings(
       VerificationPlan plan, WheelVerificationService.ResultWithTargets result) {
     VerifyTargets resolvedTargets = result.targets();
@@ -564,7 +571,8 @@ public class VerifyCommand extends ProgramCommand {
                 Path.of(wheelKindOrDirectory).resolve("..").normalize(), "verified-*.txt")));
   }
 
-  /// What is done with the results while the engine is at hand.
+  /// Writes signed attestations if the user passed `--sign`. Subclasses can override this method to
+  /// export the results while `service` is still open.
   void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,

@@ -7,7 +7,7 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.policy.VerificationPolicy;
 import picocli.CommandLine.Option;
 
-/// `--machine-code`, for the commands that verify published wheels.
+/// The `--machine-code` option, which also verifies the compiled binaries in published wheels.
 final class VerifyMachineCodeOption {
   @Option(
       names = "--machine-code",

@@ -9,8 +9,8 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
-/// What is done to platform wheels after their build: the options of `asaman build` and `asaman
-/// stress` alike.
+/// The `--repair`, `--plat` and `--strip` options, which post-process Linux wheels as auditwheel
+/// does.
 final class WheelRepairOptions {
   @Option(
       names = "--repair",

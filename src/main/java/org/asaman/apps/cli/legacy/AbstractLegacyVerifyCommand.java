@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What `reproduce` and `survey` share: they run `asaman verify`, and add their old grades to its
-/// report.
+/// The base class of the legacy `reproduce` and `survey` commands. Both run `asaman verify` and
+/// convert its report to their legacy format.
 abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
   private final LegacyCommandForwarder forwarder;
 
@@ -45,7 +45,8 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  /// How `asaman verify` ended; it has no report if it stopped early.
+  /// The exit code and JSON report of an `asaman verify` run. The report is empty if the run
+  /// stopped early.
   record VerifyOutcome(int exitCode, Optional<ObjectNode> report) {}
 
   @Override
@@ -58,7 +59,8 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
     return commandLine;
   }
 
-  /// Runs `asaman verify` with these arguments, and the user's options that it shares.
+  /// Runs `asaman verify` with `arguments`, and forwards the user's options that `verify` also
+  /// supports.
   VerifyOutcome runVerify(List<String> arguments, Path recipeDirectory) {
     List<String> verifyArguments =
         new ArrayList<>(
@@ -87,7 +89,8 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
     }
   }
 
-  /// A report of `asaman verify` in the format `asaman/reproduce/1`.
+  /// Converts an `asaman verify` JSON report to the legacy schema `asaman/reproduce/1`, which has a
+  /// `grade` field for each wheel.
   static String formatLegacyReport(ObjectNode report) {
     ObjectNode legacyReport = report.deepCopy().put("schema", "asaman/reproduce/1");
     legacyReport

@@ -3,11 +3,11 @@ package org.asaman.apps.cli.legacy;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// What the old commands need of today's program.
+/// Lets legacy commands, such as `asaman reproduce`, run and list the current commands.
 public interface LegacyCommandForwarder {
-  /// Runs a command line, and returns its exit code.
+  /// Runs asaman with the given arguments, and returns the exit code.
   int run(String... args);
 
-  /// `asaman`, `asaman-generate` and every subcommand.
+  /// Returns the picocli parsers of `asaman`, `asaman-generate` and every subcommand.
   Stream<CommandLine> listCommands();
 }

@@ -19,9 +19,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/// The commands and options of earlier releases. No help lists them, and each forwards to what does
-/// its job today. Only `Program` uses this class, and only this class leads to the other `Legacy`
-/// ones.
+/// Translates legacy commands and options into their current equivalents, so that existing scripts
+/// keep working. The help does not list the legacy forms.
 public final class LegacyCommandTranslator {
   public static final Map<String, Function<LegacyCommandForwarder, ProgramCommand>>
       LEGACY_COMMANDS =
@@ -35,14 +34,16 @@ public final class LegacyCommandTranslator {
               "debug",
               LegacyDebugCommand::new);
 
-  /// The options that `verify` had while it did the job of `stress`.
+  /// Matches the legacy `asaman verify` options that belong to `asaman stress`.
   private static final String STRESS_OPTIONS_REGEX =
       "-[sd].*|--(source|directory|vary|naked|fresh|build-deps|locked|bundle|skip-build-deps"
           + "|no-isolation|repair|plat|strip|sde|as-of|no-hash|remote(-[a-z]+)?)";
 
   private LegacyCommandTranslator() {}
 
-  /// Today's command lines for these words: one, unless an old `verify` names sources and wheels.
+  /// Translates legacy arguments into the command lines to run. The result is one command line,
+  /// except that a legacy `verify` of both sources and wheels becomes `stress` followed by
+  /// `verify`.
   public static List<List<String>> translate(List<String> arguments, Console console) {
     if (arguments.equals(List.of("completion", "fish"))) {
       return List.of(List.of("debug", "fish"));
@@ -56,7 +57,8 @@ public final class LegacyCommandTranslator {
     };
   }
 
-  /// Anybody can write a build record, so a wheel is no longer taken on its word.
+  /// Removes the legacy `--reuse DIR` option. Reusing wheels from a directory is unsafe, because
+  /// anyone can forge their build records.
   private static List<String> removeReuseOption(List<String> arguments, Console console) {
     List<String> remainingArguments = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
@@ -99,7 +101,7 @@ public final class LegacyCommandTranslator {
               .setCaseInsensitiveEnumValuesAllowed(true)
               .parseArgs(subcommandArguments.toArray(String[]::new));
     } catch (CommandLine.ParameterException _) {
-      // Let that command say what is wrong, or show its help.
+      // Let `asaman stress` report the usage error or show its help.
       return List.of(Stream.concat(Stream.of("stress"), subcommandArguments.stream()).toList());
     }
     List<String> wheels =
@@ -121,7 +123,8 @@ public final class LegacyCommandTranslator {
               .toList());
     }
     if (!wheels.isEmpty()) {
-      // One report must not replace the other.
+      // If `stress` runs too, omit the report options from `verify`, which would overwrite the
+      // reports.
       List<String> optionsUsedByStress =
           commandLines.isEmpty() ? List.of() : List.of("--json", "--html", "--requirement");
       List<String> omittedOptions =
@@ -145,7 +148,8 @@ public final class LegacyCommandTranslator {
     return commandLines.isEmpty() ? List.of(arguments) : commandLines;
   }
 
-  /// The options that were given, as words for another command.
+  /// Converts the parsed options back into arguments such as `--jobs=4`, for forwarding to another
+  /// command.
   static List<String> formatMatchedOptions(ParseResult parseResult, List<String> excludedOptions) {
     return parseResult.matchedOptionsSet().stream()
         .filter(option -> !excludedOptions.contains(option.longestName()))

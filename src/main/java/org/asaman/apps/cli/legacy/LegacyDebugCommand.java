@@ -21,8 +21,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
-/// `asaman debug`, see [LegacyCommandTranslator]. Man pages and completion for fish are made from
-/// today's help.
+/// Implements the hidden legacy command `asaman debug`, which generates man pages and fish
+/// completions, or answers PEP 440 queries for tests.
 @Command(
     name = "debug",
     hidden = true,

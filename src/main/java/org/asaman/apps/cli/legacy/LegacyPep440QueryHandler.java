@@ -21,12 +21,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The answers of `asaman debug pep440`, to compare with those of Python's `packaging`.
+/// Answers the JSON queries of `asaman debug pep440`. Tests use the answers to compare asaman's
+/// version and requirement parsing with Python's `packaging` library.
 public final class LegacyPep440QueryHandler {
   private final JsonMapper jsonMapper =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
-  /// Answers one line of JSON with `{"ok": …}` or `{"error": "…"}`.
+  /// Evaluates a JSON query such as `{"op": "version", "v": "1.0"}`. Returns `{"ok": RESULT}` or
+  /// `{"error": MESSAGE}`.
   public String handleQuery(String query) {
     ObjectNode response = jsonMapper.createObjectNode();
     try {

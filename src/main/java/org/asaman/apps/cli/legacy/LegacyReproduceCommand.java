@@ -10,7 +10,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `asaman reproduce`, see [LegacyCommandTranslator].
+/// Implements the hidden legacy command `asaman reproduce`, which forwards to `asaman verify
+/// --require match`.
 @Command(
     name = "reproduce",
     hidden = true,

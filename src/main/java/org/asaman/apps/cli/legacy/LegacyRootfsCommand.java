@@ -20,7 +20,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `asaman root`, see [LegacyCommandTranslator]: `legacy_root.py` runs mmdebstrap.
+/// Implements the hidden legacy command `asaman root`, which creates a Debian root file system for
+/// builds. The bundled script `legacy_root.py` does the work with mmdebstrap.
 @Command(
     name = "root",
     hidden = true,

@@ -37,8 +37,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `asaman survey`, see [LegacyCommandTranslator]: verifies the newest release of each project in a
-/// list.
+/// Implements the hidden legacy command `asaman survey`, which verifies the newest release of each
+/// project in a list.
 @Command(
     name = "survey",
     hidden = true,
@@ -68,9 +68,10 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
   @Option(names = "--title", paramLabel = "TEXT", description = "The title of the page.")
   String title = "";
 
-  /// The releases that the first run chose; later runs keep them.
+  /// The releases that a survey verifies, saved as `plan.json` so that repeated runs use the same
+  /// versions.
   ///
-  /// @param list the digest of what was asked for
+  /// @param list the hash of the project names and the `--most` limit, used to detect changed input
   record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
     SurveyPlan {
       wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();
@@ -152,7 +153,7 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
         return savedPlan;
       }
     } catch (JacksonException _) {
-      // There is no usable plan yet.
+      // plan.json is missing or invalid, so create a new plan below.
     } catch (IOException e) {
       throw AsamanException.badFile(
           outputDirectory, "cannot be made", e, Hint.of("name another --output"));

@@ -24,7 +24,8 @@ import org.asaman.proof.policy.AcceptedFindingsUpdatePlanner;
 import org.asaman.proof.policy.PolicyViolation;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// Shows the findings of one package after another, and asks what to do with them.
+/// The interactive prompt of `asaman verify --accept`, which shows each package's findings and asks
+/// whether to accept them.
 public final class AcceptFindingsPrompt {
   private final Console console;
   private final BufferedReader inputReader;
@@ -35,12 +36,12 @@ public final class AcceptFindingsPrompt {
     this.inputReader = inputReader;
   }
 
-  /// Whether the user has quit, or the input has ended.
+  /// Returns true if the user chose to quit or standard input has ended.
   public boolean hasQuit() {
     return hasQuit;
   }
 
-  /// What can be accepted of one package.
+  /// One package's verification findings that the user has not yet accepted.
   public record PackageFindings(
       ProjectName name, VerificationReport report, List<PolicyViolation> unacceptedFindings) {
     public static Optional<PackageFindings> fromReport(VerificationReport report) {
@@ -61,7 +62,8 @@ public final class AcceptFindingsPrompt {
           .toList();
     }
 
-    /// The rules and causes of its findings. What starts with Python is a kind of its own.
+    /// Returns a key that is equal for packages with the same types of findings, which the user can
+    /// accept together. Files that run at Python startup count as a separate type.
     Set<List<?>> similarityKey() {
       return unacceptedFindings.stream()
           .<List<?>>map(violation ->
@@ -75,9 +77,10 @@ public final class AcceptFindingsPrompt {
     }
   }
 
-  /// Returns all decisions.
+  /// Prompts for each package until the user quits, and returns all accepted findings.
   ///
-  /// @param onAccepted gets those of each answer at once
+  /// @param onAccepted called after each package with the newly accepted findings, so that they can
+  ///   be saved immediately
   public List<AcceptedFinding> promptForPackages(
       List<PackageFindings> packages, Consumer<List<AcceptedFinding>> onAccepted) {
     List<AcceptedFinding> allAccepted = new ArrayList<>();
@@ -147,7 +150,8 @@ public final class AcceptFindingsPrompt {
     new VerificationTextFormatter(console::status, true, verbose).print(packageFindings.report());
   }
 
-  /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
+  /// Shows `similarPackages` and asks for a reason. If the user gives one, accepts the findings of
+  /// this package and the similar packages, and clears `unacceptedFindings`.
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
       List<PolicyViolation> unacceptedFindings,
@@ -165,7 +169,8 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
-  /// The folder and suffix of the first added file.
+  /// Suggests a glob based on the first finding that a glob can accept, such as `pkg/data/*.json`
+  /// for the added file `pkg/data/a.json`.
   private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedFindings) {
     return unacceptedFindings.stream()
         .filter(PolicyViolation::canBeAcceptedByGlob)
@@ -182,7 +187,8 @@ public final class AcceptFindingsPrompt {
         .findFirst();
   }
 
-  /// Takes what the pattern covers off the list.
+  /// Asks for a path glob and a reason, and returns the entries that accept the glob. Removes the
+  /// matching findings from `unacceptedFindings`.
   private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedFindings) {
     console.status(

@@ -2,11 +2,11 @@ package org.asaman.apps.cli.terminal;
 
 import org.asaman.formats.resource.ClasspathResources;
 
-/// The program's version, as the build wrote it into a resource.
+/// Reads asaman's version from the `version.properties` resource.
 public final class AsamanVersion {
   private AsamanVersion() {}
 
-  /// Such as `asaman 1.0.0`.
+  /// Returns the program name and version, such as `asaman 1.0.0`.
   public static String nameAndVersion() {
     return "asaman " + versionNumber();
   }

@@ -18,10 +18,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// What a run of builds came to: the problems, a table, and the same as JSON.
+/// Prints the errors and the result table of `asaman build`, and writes the optional JSON report.
 public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> jsonFile) {
 
-  /// Prints and writes the outcomes and gives the exit code.
+  /// Prints the build result, writes the JSON report if requested, and returns the exit code.
   public int printResult(BuildResult result) {
     List<Problem> problems =
         result.outcomes().stream()
@@ -39,7 +39,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     jsonFile.ifPresent(file -> writeJsonReport(result, file));
     for (Problem problem : problems) {
       if (problem.rootCause() instanceof Problem.Bug bug) {
-        throw bug.cause(); // with all else said, it is reported as one
+        throw bug.cause(); // Rethrow internal errors only after all results are printed.
       }
     }
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
@@ -68,7 +68,8 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
   }
 
-  /// The interpreters are named where there are several.
+  /// Prints one row for each build. The `PYTHON` column appears only if several interpreters were
+  /// used.
   private void printTable(List<BuildResult.InterpreterResult> runs) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PYTHON", "PACKAGE", "VERSION", "WHEEL", "SHA256", "TIME", "RESULT"));

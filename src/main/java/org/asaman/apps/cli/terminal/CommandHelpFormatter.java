@@ -12,17 +12,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// The text of `--help`: what a command does, its options by purpose, and examples.
+/// Formats a command's `--help` text: the description, the options grouped into sections, and
+/// examples.
 ///
-/// @param showAllOptions also shows what few need
+/// @param showAllOptions whether to include rarely needed options and exit codes, as for
+///   `--help-all`
 public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) {
-  /// What options are for, as their `order`; those of the command itself have none.
+  /// The `order` value that puts a picocli option into the "Build options" section of the help.
+  /// Options without an `order` appear under "Options".
   public static final int BUILD_SECTION = 1;
 
   public static final int INDEX_SECTION = 2;
   public static final int GENERAL_SECTION = 3;
 
-  /// Only `--help-all` shows these.
+  /// The `order` value for rarely needed options, which appear only in `--help-all`.
   public static final int ADVANCED_SECTION = 4;
 
   public static final int SERVER_SECTION = 5;
@@ -36,7 +39,8 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
           "Rarely needed options",
           "Options for build servers");
 
-  /// The options in the short help of a command that has too many for one screen.
+  /// The options that `--help` shows, by command name, for commands with too many options to fit on
+  /// one screen.
   private static final Map<String, Set<String>> SHORT_HELP_OPTIONS =
       Map.of(
           "sync",
@@ -144,7 +148,7 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
                 LinkedHashMap::new));
   }
 
-  /// Its short name and the first of its long ones, with the value that it takes.
+  /// Formats an option's short name, first long name and value label, such as `-o, --output DIR`.
   private static String formatOptionNames(OptionSpec option) {
     String names =
         Stream.of(
@@ -175,7 +179,7 @@ public record CommandHelpFormatter(CommandSpec command, boolean showAllOptions) 
             .append('\n'));
   }
 
-  /// Breaks lines between words only.
+  /// Wraps `text` at spaces, and indents continuation lines by `indent` columns.
   private static String wrapText(String text, int indent) {
     List<String> words = List.of(text.split("(?= )"));
     return String.join(

@@ -23,19 +23,20 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi.IStyle;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/// Where the program was started: the caller's variables, and what the user reads, results on one
-/// stream, messages and progress on the other.
+/// Gives commands access to environment variables, standard output (for results) and standard error
+/// (for messages).
 ///
-/// Whatever a line holds may come from a hostile archive, page or log, so every line is made
-/// [#sanitize] here, and nothing else gets hold of the streams.
+/// Printed text may come from a malicious archive, index page or build log. The streams are
+/// therefore private, and each line passes through [#sanitize].
 public final class Console {
-  /// GitHub and others run `::name` at the start of a line of a job's log, and `##[name]` within
-  /// one.
+  /// Matches log text that CI systems such as GitHub Actions execute as a command: `::name` at the
+  /// start of a line, or `##[name]` anywhere.
   private static final Pattern CI_LOG_COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
 
   private static final Pattern NON_ASCII_CHARACTER = Pattern.compile("[^\\x00-\\x7e]");
 
-  /// The terminal's own reads are not tracked, as colours change no result.
+  /// The environment variables, used here for `TERM` and `NO_COLOR`. These reads bypass
+  /// [#trackedEnvironment], because display settings must not invalidate cached results.
   private final Map<String, String> environment;
 
   private final TrackedEnvironmentVariables trackedEnvironment;
@@ -60,40 +61,45 @@ public final class Console {
         .equals("dumb");
   }
 
-  /// Whether a terminal may show colours (no-color.org).
+  /// Returns true unless `NO_COLOR` is set (see no-color.org) or the terminal type is `dumb`.
   boolean allowsColours() {
     return environment.getOrDefault("NO_COLOR", "").isEmpty() && !isDumbTerminal();
   }
 
-  /// A line without what a terminal or a CI system would obey.
+  /// Escapes control characters and CI log commands, so that untrusted text cannot control a
+  /// terminal or a CI job.
   static String sanitize(String line) {
     return CI_LOG_COMMAND
         .matcher(DisplayTextSanitizer.escape(line))
         .replaceAll(match -> match.group(1) == null ? "\\\\u0023" : match.group(1) + "\\\\u003a");
   }
 
-  /// Keeps standard output for a document. Lines and tables then go to standard error.
+  /// Reserves standard output for a machine-readable report such as JSON. Ordinary lines and tables
+  /// then go to standard error.
   public void reserveStdout() {
     isStdoutReserved = true;
   }
 
-  /// Prints a document in UTF-8, whatever the locale is.
+  /// Prints `text` to standard output in UTF-8, regardless of the locale.
   public void printDocument(String text) {
     text.lines().forEach(line -> out.writeBytes((sanitize(line) + "\n").getBytes(UTF_8)));
   }
 
-  /// Prints JSON in ASCII. Its escapes keep every value intact.
+  /// Prints JSON to standard output, with non-ASCII characters written as JSON escapes so that no
+  /// value is corrupted.
   public void printJson(String text) {
     printDocument(JsonReportFormatter.escapeCharacters(text, NON_ASCII_CHARACTER));
   }
 
-  /// Prints a line of the result.
+  /// Prints a line to standard output, or to standard error after [#reserveStdout].
   public void printLine(String text) {
     (isStdoutReserved ? err : out).println(resultPrinter().escapeLine(text));
   }
 
-  /// The same, with its end in a style such as `bold,red` where colours are seen; an empty one is
-  /// none.
+  /// Prints `text` followed by `styledSuffix`, and styles the suffix if the terminal supports
+  /// colours.
+  ///
+  /// @param style a picocli style such as `bold,red`, or an empty string for no style
   public void printStyledLine(String text, String styledSuffix, String style) {
     boolean isUnstyled =
         style.isEmpty()
@@ -113,14 +119,14 @@ public final class Console {
     return sanitize(text) + Style.on(styles) + sanitize(styledSuffix) + Style.reset.on();
   }
 
-  /// Prints a result of several lines.
   public void printLines(String text) {
     text.lines().forEach(this::printLine);
   }
 
-  /// Prints rows in columns, within 80 characters. The last column is never shortened.
+  /// Prints a table, truncating cells to fit 80 characters. The last column holds a status such as
+  /// `built`, which is coloured and never truncated.
   ///
-  /// @param rows the first has the headings; the last column says how each ended
+  /// @param rows the heading row, followed by the data rows
   void printTable(List<List<String>> rows) {
     int lastColumn = rows.getFirst().size() - 1;
     int[] widths = computeColumnWidths(rows);
@@ -141,7 +147,8 @@ public final class Console {
     }
   }
 
-  /// A wheel's name gives way first, as its row repeats the start of it.
+  /// Computes column widths that fit the line. The `WHEEL` column shrinks first, because other
+  /// columns repeat the package name and version.
   private static int[] computeColumnWidths(List<List<String>> rows) {
     List<String> headings = rows.getFirst();
     int[] widths =
@@ -174,7 +181,7 @@ public final class Console {
             + cell.substring(cell.length() - (width - 3 - prefixLength));
   }
 
-  /// Prints a sentence of the result. A terminal gets it broken between words.
+  /// Prints `text` like [#printLine], but word-wrapped if the output is a terminal.
   public void printWrapped(String text) {
     resultPrinter().status(text);
   }
@@ -228,7 +235,8 @@ public final class Console {
         allowsColours());
   }
 
-  /// 0 unless the stream is a terminal.
+  /// Returns the terminal's width in columns, or 0 if `stream` is not a terminal or the terminal
+  /// type is `dumb`.
   private int terminalWidth(SystemStream stream) {
     if (isDumbTerminal()) {
       return 0;
@@ -237,12 +245,11 @@ public final class Console {
     return terminalProvider.isSystemStream(stream) ? terminalProvider.systemStreamWidth(stream) : 0;
   }
 
-  /// Whether a person can answer questions.
   public static boolean isStdinTerminal() {
     return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
   }
 
-  /// Prints a question, and stays on its line.
+  /// Prints a prompt to standard error without a trailing newline.
   void printPrompt(String text) {
     err.print(messagePrinter().escapeLine(text));
     err.flush();
@@ -253,7 +260,8 @@ public final class Console {
     ProblemFormatter.messages(problem).forEach(this::error);
   }
 
-  /// Runs a command whose help, which holds nothing of others, is printed as it is.
+  /// Executes a picocli command on this console's streams, and returns the exit code. Picocli's
+  /// help output is trusted, so it is printed without escaping.
   public int execute(CommandLine command, String... args) {
     command.setOut(new PrintWriter(out, true, out.charset()));
     command.setErr(new PrintWriter(err, true, err.charset()));

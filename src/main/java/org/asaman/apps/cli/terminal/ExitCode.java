@@ -2,24 +2,24 @@ package org.asaman.apps.cli.terminal;
 
 import org.asaman.formats.problem.Problem;
 
-/// How the program ends.
+/// The process exit codes of asaman.
 public final class ExitCode {
   public static final int OK = 0;
 
-  /// Something was not built, not reproducible or not trusted.
+  /// The exit code for a failed build, reproducibility check or verification.
   public static final int FAILED = 1;
 
-  /// Wrong usage or unreadable input.
+  /// The exit code for invalid arguments or unreadable input.
   public static final int USAGE = 2;
 
   public static final int BUG = 70;
 
-  /// Ended by the user (SIGINT).
+  /// The exit code after Ctrl-C (SIGINT).
   public static final int INTERRUPTED = 130;
 
   private ExitCode() {}
 
-  /// The exit code that a problem has when it ends the whole command.
+  /// Returns the exit code for a command that fails with `problem`.
   public static int forProblem(Problem problem) {
     return switch (problem) {
       case Problem.Usage _,

@@ -26,8 +26,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verified.OutputFormat;
 
-/// The commands that install the wheels of a run with the project's tool, in place of any published
-/// ones.
+/// Formats the instructions that `asaman build` prints for installing the built wheels with the
+/// project's installer, such as pip or uv.
 public record InstallInstructionsFormatter(
     BuildResult result, BuildRequest request, Map<String, String> environment) {
   public List<String> formatLines() {
@@ -79,7 +79,8 @@ public record InstallInstructionsFormatter(
     return lines;
   }
 
-  /// The hashes in a requirements file are those of published files, and the installer needs ours.
+  /// Returns the `asaman-generate` command for `file`. This step is needed because `file` has the
+  /// hashes of the published wheels, not of the locally built wheels.
   private String formatGenerateCommand(Path file) {
     List<Object> arguments = new ArrayList<>(List.of("asaman-generate"));
     if (!wheelDirectory().equals(Path.of("wheels"))) {
@@ -94,7 +95,8 @@ public record InstallInstructionsFormatter(
   }
 
   private List<String> formatInstallCommands() {
-    // A lock is complete, and may overrule what a wheel requires.
+    // Use --no-deps for a lock file, which lists all dependencies and may override a wheel's
+    // requirements.
     String options =
         " install --no-index --find-links "
             + quote(wheelDirectory())
@@ -107,12 +109,13 @@ public record InstallInstructionsFormatter(
     return installer().lockAdapter().pipCommands(createSuggestionInputs(), options);
   }
 
-  /// The project's environment, as a word of the shell.
+  /// Returns a shell expression for the path of the project's virtual environment.
   private String formatEnvironmentPath() {
     return installer().lockAdapter().environmentExpression(createSuggestionInputs());
   }
 
-  /// An earlier run may have left another wheel of a release, such as one without its libraries.
+  /// Returns a warning for each leftover wheel in the output directory that the installer might
+  /// choose instead of a newly built wheel.
   private List<String> formatLeftoverWheelWarnings() {
     Set<String> builtWheelNames =
         result.outcomes().stream()
@@ -152,7 +155,8 @@ public record InstallInstructionsFormatter(
     return result.interpreterResults().getFirst().interpreter();
   }
 
-  /// In an active environment without pip, `pip` would install somewhere else.
+  /// Returns false if the active virtual environment has no pip. The `pip` command would then
+  /// install into a different environment.
   private boolean canUsePip() {
     String activeVirtualEnv = environment.getOrDefault("VIRTUAL_ENV", "");
     return activeVirtualEnv.isEmpty()

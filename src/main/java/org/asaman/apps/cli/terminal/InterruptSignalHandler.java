@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.asaman.formats.problem.Message;
 
-/// While open, Ctrl-C and SIGTERM interrupt the thread that opened it, and wait until it has ended
-/// and tidied what it started.
+/// Interrupts the thread that created this handler on Ctrl-C or SIGTERM. The JVM then waits up to
+/// 20 seconds for the thread to clean up and close the handler.
 public final class InterruptSignalHandler implements AutoCloseable {
   private static final long CLEANUP_TIMEOUT_SECONDS = 20;
 
@@ -32,7 +32,7 @@ public final class InterruptSignalHandler implements AutoCloseable {
     try {
       boolean _ = Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException _) {
-      // The program is ending already.
+      // The JVM is already shutting down, so the hook cannot be removed.
     }
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Breaks long lines between words. With a width of 0, which a file or a pipe has, they stay whole.
+/// Wraps long lines at spaces. A width of 0, as used for files and pipes, disables wrapping.
 final class LineWrapper {
   /// A span in backticks, or a command that a message names, to the end of its clause.
   private static final Pattern EMBEDDED_COMMAND =
@@ -18,8 +18,8 @@ final class LineWrapper {
 
   private LineWrapper() {}
 
-  /// Later lines are indented. A command stays on one line if it fits on one, so that it can be
-  /// copied.
+  /// Wraps a message and indents the continuation lines. A shell command in the message stays on
+  /// one line if it fits, so that the user can copy it.
   static List<String> wrapProse(String line, int width) {
     if (width <= 0 || line.length() <= width) {
       return List.of(line);
@@ -36,7 +36,8 @@ final class LineWrapper {
       boolean keepCommandTogether =
           commandMatcher.lookingAt() && indent.length() + commandMatcher.group().length() < width;
       if (keepCommandTogether) {
-        boolean _ = wordMatcher.find(commandMatcher.end() - 1); // its last word ends with the comma
+        boolean _ =
+            wordMatcher.find(commandMatcher.end() - 1); // Include punctuation after the command.
       }
       pieces.add(text.substring(offset, wordMatcher.end()));
     }
@@ -50,9 +51,9 @@ final class LineWrapper {
     return packIntoLines(pieces, width, indent, "");
   }
 
-  /// A command for a shell, with a backslash where it goes on.
+  /// Wraps a shell command, ending each continued line with a backslash.
   ///
-  /// @param parts each stays on one line
+  /// @param parts the pieces of the command; lines break only between pieces
   static List<String> wrapShellCommand(List<String> parts, int width) {
     List<String> pieces = new ArrayList<>(parts.stream().map(" "::concat).toList());
     pieces.set(0, " " + pieces.getFirst());

@@ -22,10 +22,8 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.Display;
 
-/// Progress on a terminal: a row for each running build with its phase, and a total with the
-/// elapsed time.
-///
-/// What is done scrolls up as plain lines; only the rows below are drawn anew, ten times a second.
+/// Shows live progress on a terminal: one row for each running task, and a totals row. The rows are
+/// redrawn ten times a second, while finished tasks scroll up as plain lines.
 final class LiveProgressDisplay implements ProgressDisplay {
   private static final String SPINNER_FRAMES = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
 
@@ -42,7 +40,8 @@ final class LiveProgressDisplay implements ProgressDisplay {
   private int plannedTaskCount;
   private String stage = "";
 
-  /// What becomes of subjects in this run, but for the exceptions.
+  /// The latest successful outcome, such as `BUILT` or `LOCKED`, which labels the success count in
+  /// the totals row.
   private Outcome successOutcome = Outcome.BUILT;
 
   LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {
@@ -53,7 +52,8 @@ final class LiveProgressDisplay implements ProgressDisplay {
     var _ = redrawScheduler.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
   }
 
-  /// The terminal of standard error, if it is one that rows can be drawn on.
+  /// Opens the terminal attached to standard error. Returns empty if there is no terminal that
+  /// supports cursor movement.
   static Optional<Terminal> openTerminal(Console console) {
     if (console.isDumbTerminal()) {
       return Optional.empty();
@@ -73,7 +73,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
       }
       return Optional.of(terminal);
     } catch (IOException | IllegalStateException _) {
-      return Optional.empty(); // no terminal
+      return Optional.empty(); // Standard error is not a terminal.
     }
   }
 
@@ -215,7 +215,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
     try {
       terminal.close();
     } catch (IOException _) {
-      // The terminal is gone; so is whoever looked at it.
+      // The terminal has disconnected, so there is nowhere to report the error.
     }
   }
 }

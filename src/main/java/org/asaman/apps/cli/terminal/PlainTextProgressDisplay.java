@@ -6,8 +6,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.asaman.engine.service.event.ProgressEvent;
 
-/// Progress where there is no terminal: a line for each thing that is done, and one each minute for
-/// each long build. With `verbose`, each phase gets a line too.
+/// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task,
+/// and a status line every minute for each long-running task.
 final class PlainTextProgressDisplay implements ProgressDisplay {
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(1);
 

@@ -5,20 +5,22 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Shows events while a command runs; closing it leaves the screen as lines only.
+/// Shows progress events while a command runs. Closing the display erases any animated progress
+/// rows.
 public interface ProgressDisplay extends ProgressListener, AutoCloseable {
 
   @Override
   default void close() {}
 
-  /// The same without a line for each thing that is done or downloaded.
+  /// Handles an event like `onEvent`, but prints no line for a finished task or a download.
   default void onEventQuietly(ProgressEvent event) {
     if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
       onEvent(event);
     }
   }
 
-  /// What suits the user's screen.
+  /// Returns an animated display for a terminal, a plain-text display for other output, or a silent
+  /// display if `quiet` is set.
   static ProgressDisplay create(Console console, boolean quiet, boolean verbose) {
     if (quiet) {
       return _ -> {};
@@ -29,7 +31,7 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
         .orElseGet(() -> createPlainText(console, verbose));
   }
 
-  /// Progress for output that is no terminal.
+  /// Returns a display that prints plain lines, suitable for a file or pipe.
   static ProgressDisplay createPlainText(Console console, boolean verbose) {
     return new PlainTextProgressDisplay(console, verbose);
   }

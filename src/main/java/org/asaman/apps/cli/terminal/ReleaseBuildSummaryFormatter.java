@@ -9,7 +9,8 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.VerifyTargets;
 
-/// Lists the files of a release, and the next steps.
+/// Formats the summary of `asaman build --release`: the built files with their hashes, and the
+/// commands to verify and upload them.
 public final class ReleaseBuildSummaryFormatter {
   private ReleaseBuildSummaryFormatter() {}
 

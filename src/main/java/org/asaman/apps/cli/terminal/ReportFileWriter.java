@@ -11,7 +11,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
-/// The files that a command leaves its result in, beside what it prints.
+/// Declares the `--json` and `--html` options, and writes the report files that they request.
 public final class ReportFileWriter {
   private static final Path STANDARD_OUTPUT = Path.of("-");
 
@@ -24,13 +24,16 @@ public final class ReportFileWriter {
   @Option(names = "--html", paramLabel = "FILE", description = "Write the result as a web page.")
   public Optional<Path> htmlFile = Optional.empty();
 
-  /// Writes a result as [org.asaman.apps.report.JsonReportFormatter] has it
+  /// Writes `reportJson` to the `--json` file and renders it into the `--html` file, if those
+  /// options are set.
   public void writeReports(Console console, String reportJson) {
     jsonFile.ifPresent(file -> writeJson(console, file, reportJson));
     htmlFile.ifPresent(file -> writeFile(file, HtmlReportFormatter.render(reportJson), "--html"));
   }
 
-  /// Writes the file that `optionName` names.
+  /// Writes `text` to `file` atomically.
+  ///
+  /// @param optionName the option that named the file, such as `--html`, for the error hint
   public static void writeFile(Path file, String text, String optionName) {
     ExceptionTranslator.write(
         file,
@@ -42,7 +45,8 @@ public final class ReportFileWriter {
     return jsonFile.filter(STANDARD_OUTPUT::equals).isPresent();
   }
 
-  /// Call this before the command prints anything.
+  /// Validates the options and, for `--json -`, reserves standard output for the report. Call this
+  /// before the command prints anything.
   public void prepare(Console console) {
     throwUsageIf(
         htmlFile.filter(STANDARD_OUTPUT::equals).isPresent(),

@@ -15,15 +15,15 @@ import org.asaman.proof.stress.NondeterminismFinding;
 import org.asaman.proof.stress.NondeterminismFindingFormatter;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 
-/// What the rebuilds of a run came to: as text, as JSON and as a page.
+/// Reports the results of a reproducibility check as text, and optionally as JSON and HTML.
 ///
-/// @param projectDirectories folders that were built, to name the lines that may be to blame
+/// @param projectDirectories the built projects, whose build scripts are searched for lines that
+///   may cause a difference
 public record ReproducibilityReportPrinter(
     Console console, boolean quiet, ReportFileWriter reportWriter, List<Path> projectDirectories) {
-  /// So many members are named; the rest are counted.
   private static final int MAX_LISTED_ITEMS = 5;
 
-  /// Prints and writes the verdicts and gives the exit code.
+  /// Prints the results, writes the requested report files, and returns the exit code.
   public int printResults(List<WheelReproducibilityResult> verdicts) {
     if (!quiet) {
       printTable(verdicts);
@@ -73,7 +73,7 @@ public record ReproducibilityReportPrinter(
     verdict.causes().forEach(this::printFinding);
   }
 
-  /// What makes verdicts weaker than they could be: each note once, with whom it is about.
+  /// Prints each note about a limitation of the check once, followed by the affected packages.
   private void printNotes(List<WheelReproducibilityResult> verdicts) {
     Map<String, List<String>> subjectsByNote = new LinkedHashMap<>();
     for (WheelReproducibilityResult verdict : verdicts) {
@@ -89,7 +89,8 @@ public record ReproducibilityReportPrinter(
     });
   }
 
-  /// What changes the wheel, with asaman and without it.
+  /// Prints a table of the conditions that change the wheel, comparing builds with and without
+  /// asaman. Prints nothing unless a build without asaman differed.
   private void printComparisonWithoutAsaman(WheelReproducibilityResult verdict) {
     List<NondeterminismFinding> findingsWithoutAsaman =
         verdict.causesWithoutAsaman().orElse(List.of());

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// The builds and downloads that are running, each with its phase, its step and its time.
+/// Tracks the phase, progress and elapsed time of each running build or download.
 final class RunningTaskTracker {
-  /// Counts give an estimate once they have risen by this part of their total, in this time.
+  /// The remaining time is extrapolated only after observing at least 1/20 of a build's steps.
   private static final int MIN_PROGRESS_DIVISOR = 20;
 
   private static final Duration MIN_TIME_BEFORE_ESTIMATE = Duration.ofSeconds(20);
@@ -20,12 +20,11 @@ final class RunningTaskTracker {
   private final LongSupplier nanoClock;
   private final Map<String, RunningTask> tasksBySubject = new LinkedHashMap<>();
 
-  /// @param nanoClock gives nanoseconds
   RunningTaskTracker(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
-  /// A step of a build, and when it was first seen.
+  /// A build's step count, and the time at which that count was first reported.
   private record ProgressSample(ProgressEvent.BuildProgress progress, long observedAtNanos) {}
 
   final class RunningTask {
@@ -44,7 +43,7 @@ final class RunningTaskTracker {
       return Duration.ofNanos(nanoClock.getAsLong() - startNanos);
     }
 
-    /// Such as `build 212/344`.
+    /// Returns the phase name with the step count if known, such as `build 212/344`.
     String formatPhase() {
       return phase
           + latestSample
@@ -58,7 +57,7 @@ final class RunningTaskTracker {
               .orElse("");
     }
 
-    /// Such as `, about 3m left`, or an empty text if nothing tells the time left.
+    /// Returns a suffix such as `, about 3m left`, or an empty string if no estimate is available.
     String formatRemainingTime() {
       long nowNanos = nanoClock.getAsLong();
       OptionalLong endNanos =
@@ -104,7 +103,8 @@ final class RunningTaskTracker {
           latestSample.map(ProgressSample::progress);
       if (!previousProgress.equals(Optional.of(progress))) {
         latestSample = Optional.of(new ProgressSample(progress, nanoClock.getAsLong()));
-        // A lower count or another total belongs to the next tool of the build.
+        // Restart the estimate if the step count drops or the total changes, because another build
+        // tool has started.
         if (previousProgress
             .filter(previous ->
                 previous.completedSteps() < progress.completedSteps()

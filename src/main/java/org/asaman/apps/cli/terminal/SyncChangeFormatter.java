@@ -24,17 +24,19 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.log.SyncChange;
 
-/// Lists changes as uv does.
+/// Formats the changes made by `asaman sync` and `asaman lock` in uv's style, with `+` for added
+/// and `-` for removed packages.
 public final class SyncChangeFormatter {
   private static final int MAX_LISTED_PACKAGES = 8;
   private static final int MAX_LISTED_TOOLS = 3;
 
   private SyncChangeFormatter() {}
 
-  /// Lists a package under the first file that it changes, and not again.
+  /// Formats one section for each changed file or environment. Each package appears only in the
+  /// first section that affects it.
   ///
-  /// @param syncSucceeded false after a failure. The run that installs the new packages then lists
-  ///   them
+  /// @param syncSucceeded if false, newly locked packages are omitted, because the run that
+  ///   installs them will list them
   public static List<String> formatChanges(List<SyncChange> changes, boolean syncSucceeded) {
     Set<Release> alreadyListedReleases = new HashSet<>();
     Set<Release> releasesRemovedFromLock =
@@ -185,7 +187,8 @@ public final class SyncChangeFormatter {
         .toList();
   }
 
-  /// Lists each bundled library and each setting, and then all build tools in one line.
+  /// Returns one line for each changed bundled library or setting, followed by a single line for
+  /// all changed build tools.
   private static Stream<String> formatChangedPins(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
     List<String> tools = new ArrayList<>();
@@ -211,7 +214,8 @@ public final class SyncChangeFormatter {
     return lines.stream();
   }
 
-  /// A release on both sides is replaced, and gets a `~`.
+  /// Returns one line for each release, marked `-` if removed, `+` if added, or `~` if replaced
+  /// (present in both sets).
   private static List<String> formatReleaseChanges(
       Set<Release> removedReleases, Set<Release> addedReleases) {
     return Stream.concat(removedReleases.stream(), addedReleases.stream())

@@ -31,8 +31,8 @@ import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Compares a wheel with the plan of its source, and so finds the origin of every file. Builds
-/// nothing and runs nothing.
+/// Checks that every file in a wheel is copied or generated from the project's source. Runs no
+/// build and no package code.
 public final class WheelToSdistComparer {
   private static final List<String> REQUIRED_DIST_INFO_FILES =
       List.of("METADATA", "WHEEL", "RECORD");
@@ -60,9 +60,9 @@ public final class WheelToSdistComparer {
             name, publishedFiles, expectedFiles, source);
   }
 
-  /// Compares an open wheel.
+  /// Compares a wheel's files with the project's source, without building.
   ///
-  /// @param source a source distribution or a commit
+  /// @param source the project as read from an sdist or a Git commit
   /// @throws AsamanException if the wheel cannot be read
   public static QuickCheckResult compare(
       WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
@@ -166,7 +166,8 @@ public final class WheelToSdistComparer {
             : Kind.GENERATED;
   }
 
-  /// Names what is wrong with a file, and returns the source that it resembles.
+  /// Records a finding for a wheel file that does not match the source. Returns the path of the
+  /// corresponding source file, if there is one.
   private Optional<String> reportUnexplainedFile(String path, String member) {
     if (findingCollector.addMetadataMismatch(fileTrees, path, member)) {
       return Optional.empty();
@@ -215,7 +216,8 @@ public final class WheelToSdistComparer {
         .filter(_ -> fingerprint.size() > 0 && !path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
   }
 
-  /// A commit would have to fetch every file for this.
+  /// Maps the content hash of each sdist file to the file's path. Returns an empty map if the
+  /// source is a Git commit, to avoid fetching every file.
   private Map<String, String> indexSourcesByContent() {
     Map<String, String> paths = new HashMap<>();
     if (source.files() instanceof SdistFileTree sdist) {
@@ -226,7 +228,8 @@ public final class WheelToSdistComparer {
     return paths;
   }
 
-  /// A missing file can change behaviour, as when an import falls back to weaker code.
+  /// Reports the expected files that the wheel lacks. A missing file can change behaviour, for
+  /// example when an import falls back to less secure code.
   private void reportMissingFiles() {
     Set<String> moduleDirectories =
         publishedFiles.paths().stream()

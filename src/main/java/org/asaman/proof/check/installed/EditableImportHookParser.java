@@ -8,21 +8,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 
-/// Reads the module with which an editable install maps imports to a project's files. It knows
-/// those of setuptools, and of the library `editables`, which hatchling and pdm-backend use.
+/// Parses the import hook that an editable install uses to redirect imports to the project's files.
+/// Supports the hooks of setuptools and of the `editables` library (used by hatchling and
+/// pdm-backend).
 final class EditableImportHookParser {
-  /// The SHA-256 of setuptools' module with `?` for each of its three values, and the versions that
-  /// write it.
+  /// The SHA-256 hashes of the import hook modules that setuptools versions generate. The three
+  /// project-specific values in a module are replaced with `?` before hashing.
   private static final Set<String> SETUPTOOLS_TEMPLATE_HASHES =
       Set.of(
-          "0aad4c8ff149d632f2b804c365a4ab7f28a8da2fdc3d7b7d12f0328aca5fdf6c", // 64.0
-          "c89756dd2607d6d858a5bd4ffc4231a436a3accdae92c485c797b83bf094823b", // 65.5 to 68.0
-          "056086d07ef42d8d2cca6c9a0ec2832cf45a744d7c40e435f1a143c670313c05", // 68.1
-          "b9cd210d1d96ffda71d309ac88138969697505e25b906242b38bf14615be8408", // 68.2 to 69.5
-          "4ab8665db070fb117420be9af29eb25fa326390f19c5b84a8afb2946513e0efd", // 70.3
-          "3e35b814c2f02b650d23346c6f1adf99e47a964147a706a2daf554ce815295b0"); // 75.3 to 84.2
+          "0aad4c8ff149d632f2b804c365a4ab7f28a8da2fdc3d7b7d12f0328aca5fdf6c", // setuptools 64.0
+          // setuptools 65.5-68.0
+          "c89756dd2607d6d858a5bd4ffc4231a436a3accdae92c485c797b83bf094823b",
+          "056086d07ef42d8d2cca6c9a0ec2832cf45a744d7c40e435f1a143c670313c05", // setuptools 68.1
+          // setuptools 68.2-69.5
+          "b9cd210d1d96ffda71d309ac88138969697505e25b906242b38bf14615be8408",
+          "4ab8665db070fb117420be9af29eb25fa326390f19c5b84a8afb2946513e0efd", // setuptools 70.3
+          // setuptools 75.3-84.2
+          "3e35b814c2f02b650d23346c6f1adf99e47a964147a706a2daf554ce815295b0");
 
-  /// As `repr` writes it, with no escape but that of a backslash.
+  /// Matches a Python string literal as `repr` writes it. The only escape sequence allowed is a
+  /// doubled backslash.
   private static final String STRING_LITERAL_REGEX =
       "(?:'(?:[^'\\\\\\p{Cc}]++|\\\\\\\\)++'|\"(?:[^\"\\\\\\p{Cc}]++|\\\\\\\\)++\")";
 
@@ -36,18 +41,21 @@ final class EditableImportHookParser {
       compileWithStringLiterals(
           "from editables\\.redirector import RedirectingFinder as F\nF\\.install\\(\\)(?:\nF\\.map_module\\(@, @\\))*+\n?");
 
-  /// Skips each name of a module, and captures each path.
+  /// Captures each quoted path of an import hook in group 1. Quoted module names match too, but are
+  /// not captured.
   private static final Pattern TARGET_PATH_PATTERN = compileWithStringLiterals("\\(@|@:|(@)");
 
   private EditableImportHookParser() {}
 
+  /// Compiles a regex in which each `@` stands for a Python string literal.
   private static Pattern compileWithStringLiterals(String pattern) {
     return Pattern.compile(pattern.replace("@", STRING_LITERAL_REGEX));
   }
 
-  /// The paths that a module imports from; empty if it has any other code.
+  /// Returns the paths to which an editable import hook redirects imports. Returns empty if
+  /// `source` is not exactly a known hook.
   static Optional<List<String>> parseTargetPaths(String source) {
-    // Python imports these at every start.
+    // Reject hooks for sitecustomize and usercustomize, which Python imports at every startup.
     if (source.contains("sitecustomize") || source.contains("usercustomize")) {
       return Optional.empty();
     }

@@ -18,10 +18,12 @@ record EntryPointScript(String name, String module, String function) {
   private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?U)\\[(?:console|gui)_scripts] (.+?) = ([\\w.-]+):([\\w.]+)(?:\\[.*])?");
 
-  /// What follows the first line, with the module, the imported name and the function left open.
+  /// The script bodies that known installers write after the shebang. The three placeholders are
+  /// the module, the imported name and the function to call.
   private static final List<String> SCRIPT_TEMPLATES =
       List.of(
-          // pip up to 25.1; with double quotes, Poetry, PDM and early versions of uv
+          // Written by pip up to 25.1. Poetry, PDM and early uv write the same script with double
+          // quotes.
           """
           # -*- coding: utf-8 -*-
           import re
@@ -31,7 +33,7 @@ record EntryPointScript(String name, String module, String function) {
               sys.argv[0] = re.sub(r'(-script\\.pyw|\\.exe)?$', '', sys.argv[0])
               sys.exit(%s())
           """,
-          // distlib 0.4, which virtualenv uses
+          // Written by distlib 0.4, which virtualenv uses.
           """
           # -*- coding: utf-8 -*-
           import re
@@ -41,7 +43,7 @@ record EntryPointScript(String name, String module, String function) {
               sys.argv[0] = re.sub(r'(-script\\.pyw|\\.exe)?$', '', sys.argv[0])
               sys.exit(%s())
           """,
-          // pip 25.2 and 25.3
+          // Written by pip 25.2 and 25.3.
           """
           import sys
           from %s import %s
@@ -50,7 +52,7 @@ record EntryPointScript(String name, String module, String function) {
                   sys.argv[0] = sys.argv[0][:-4]
               sys.exit(%s())
           """,
-          // pip 26
+          // Written by pip 26.
           """
           import sys
           from %s import %s
@@ -58,7 +60,7 @@ record EntryPointScript(String name, String module, String function) {
               sys.argv[0] = sys.argv[0].removesuffix('.exe')
               sys.exit(%s())
           """,
-          // uv
+          // Written by uv.
           """
           # -*- coding: utf-8 -*-
           import sys
@@ -70,7 +72,7 @@ record EntryPointScript(String name, String module, String function) {
                   sys.argv[0] = sys.argv[0][:-4]
               sys.exit(%s())
           """,
-          // Poetry, for the project itself
+          // Written by Poetry for the root project.
           """
           import sys
           from %s import %s
@@ -79,9 +81,10 @@ record EntryPointScript(String name, String module, String function) {
               sys.exit(%s())
           """);
 
-  /// The launchers for entry points in the form of [EntryPoints#lines()].
+  /// Returns the scripts that an installer may write for the given entry points.
   ///
-  /// @param pythonVersion the minor version, which installers add to the commands of seed packages
+  /// @param entryPoints lines such as `[console_scripts] tool = pkg.cli:main`
+  /// @param pythonVersion a version such as `3.12`, for aliases such as `pip3.12`
   static List<EntryPointScript> fromEntryPoints(Stream<String> entryPoints, String pythonVersion) {
     return entryPoints
         .map(ENTRY_POINT_PATTERN::matcher)
@@ -101,14 +104,16 @@ record EntryPointScript(String name, String module, String function) {
     return VirtualEnvironment.scriptsDirectory() + name;
   }
 
-  /// The programs that stand for it on Windows, which asaman does not read.
+  /// Returns the possible paths of this script's `.exe` and `.cmd` launchers on Windows, and
+  /// nothing on other systems. asaman does not check their content.
   Stream<String> windowsLauncherPaths() {
     return Stream.of(
             path() + ".exe", path() + ".cmd", path().replaceFirst("\\.py\\w?$", "") + ".exe")
         .filter(_ -> OperatingSystem.isWindows());
   }
 
-  /// Empty if the installed file has a known form. A missing launcher runs nothing, and passes too.
+  /// Returns a finding if the installed script matches no known installer's template. A missing
+  /// script passes, because it cannot run any code.
   Optional<VerificationFinding> check(VirtualEnvironment environment) {
     if (!environment.files().hasFile(path())) {
       return Optional.empty();

@@ -25,8 +25,8 @@ import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Checks that each installed file of the user's own project is a copy from that project, or only
-/// leads into it.
+/// Checks the installed files of the user's own project. Each file must come from the project's
+/// source, or point into the project directory as an editable install does.
 final class FirstPartyInstalledFileCheck {
   private static final Pattern HOOK_IMPORT_PATTERN =
       Pattern.compile("import (_\\w+)(; \\1\\.install\\(\\))?");
@@ -38,7 +38,10 @@ final class FirstPartyInstalledFileCheck {
   private final Optional<Path> wheelhouse;
   private final PublishedAndExpectedFileTrees fileTrees;
 
-  /// @param wheelhouse a folder that is no part of the project, even if it lies there
+  /// Prepares to check one installed project.
+  ///
+  /// @param wheelhouse a directory of wheels that never counts as project source, even if it is
+  ///   inside the project directory
   FirstPartyInstalledFileCheck(
       VirtualEnvironment environment,
       InstalledFirstPartyProject project,
@@ -53,7 +56,8 @@ final class FirstPartyInstalledFileCheck {
         .listRecordedFiles()
         .forEach(path -> installedPathsByWheelPath.put(toWheelPath(path), path));
     StaticallyAnalyzedProject analyzedProject = project.analyzedProject();
-    // An install is for one platform, so the rules let it have the machine code that is declared.
+    // Use a platform-specific wheel tag, so that the comparison allows the extension modules that
+    // the project declares.
     WheelName name =
         WheelName.parse(
             "%s-%s-py3-none-local.whl"
@@ -68,7 +72,8 @@ final class FirstPartyInstalledFileCheck {
             analyzedProject);
   }
 
-  /// The path of an installed file as in [WheelFileTree#toInstalledLayout].
+  /// Converts a path in the environment to the corresponding path in a wheel. For example,
+  /// `bin/tool` becomes `.data/scripts/tool`.
   private String toWheelPath(String path) {
     if (path.startsWith(distInfo.sitePackagesPath())) {
       return path.substring(distInfo.sitePackagesPath().length());
@@ -93,12 +98,13 @@ final class FirstPartyInstalledFileCheck {
         .map(EntryPoints::lines);
   }
 
-  /// Empty if the project explains a file that its `RECORD` lists.
+  /// Checks one file listed in the project's `RECORD`. Returns a finding if the project's source
+  /// does not account for the file.
   Optional<VerificationFinding> check(String path) {
     if (path.equals(distInfo.distInfoPath() + "entry_points.txt")) {
       return checkEntries(path, readEntryPoints(), project::declaresEntryPoint);
     }
-    // pdm-backend packs the .gitignore of its build folder into an editable wheel.
+    // pdm-backend packs the .gitignore of its build directory into editable wheels.
     boolean isMetadata =
         path.startsWith(distInfo.distInfoPath()) || toWheelPath(path).equals(".gitignore");
     if (isMetadata
@@ -115,13 +121,17 @@ final class FirstPartyInstalledFileCheck {
             target -> PthFile.parsePath(target).filter(this::isModuleOfProject).isPresent());
   }
 
-  /// Whether it is machine code that the project declares. Only a build could check its content.
+  /// Returns true if the file is a native binary that the project's build configuration declares.
+  /// Only a rebuild could verify the binary's content.
   boolean isDeclaredMachineCode(String path) {
     return DeclaredMachineCodeRule.isMachineCode(files, path)
         && findExplainingRule(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
-  /// @param entries what the file leads to; empty if it has no known form
+  /// Returns a finding if a file has a disallowed entry or could not be parsed.
+  ///
+  /// @param entries the entry points or import paths that the file lists; an empty Optional if
+  ///   parsing failed
   private Optional<VerificationFinding> checkEntries(
       String path, Optional<List<String>> entries, Predicate<String> isAllowed) {
     Optional<String> offendingLine =
@@ -160,8 +170,9 @@ final class FirstPartyInstalledFileCheck {
                             .isPresent()));
   }
 
-  /// The rule for a file that a build writes, such as a version module. No rule may judge a script:
-  /// in a wheel, its first line means something else.
+  /// Returns the rule that recognises a file as normal build output, such as a generated version
+  /// module. Scripts never qualify, because a shebang means something different in a wheel than
+  /// after installation.
   private Optional<FindingType> findExplainingRule(String path) {
     return HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, toWheelPath(path))
         .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
@@ -183,7 +194,9 @@ final class FirstPartyInstalledFileCheck {
         : Optional.empty();
   }
 
-  /// setuptools also tries the path with `.py` added, so a link into the project is not enough.
+  /// Returns true if an import hook's target is the project directory or lies inside it. The
+  /// target's parent is checked too: setuptools also tries `<path>.py`, which could sit next to a
+  /// symlink into the project.
   private boolean isModuleOfProject(Path path) {
     return path.equals(project.directory())
         || (isInProject(path) && isInProject(path.resolveSibling("")));

@@ -17,10 +17,8 @@ import org.asaman.proof.tree.DiskFileTree;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A `.dist-info` folder of an environment. All that it says is only a claim.
-///
-/// @param sitePackagesPath the `site-packages` that holds it
-/// @param distInfoPath its own path
+/// A `.dist-info` directory in a virtual environment. Its content is untrusted. Both paths are
+/// relative to the environment's root.
 record InstalledDistInfo(
     Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
   private static final int MAX_RECORD_BYTES = 64 << 20;
@@ -28,7 +26,8 @@ record InstalledDistInfo(
   private static final Pattern INSTALLER_METADATA_PATTERN =
       Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
 
-  /// Empty for a folder such as `~ip-24.0.dist-info`: its files then belong to no package.
+  /// Parses a `.dist-info` directory name. Returns empty for an invalid name such as
+  /// `~ip-24.0.dist-info`, whose files then belong to no package.
   static Optional<InstalledDistInfo> fromDirectory(
       DiskFileTree files, String sitePackagesPath, String directoryName) {
     try {
@@ -49,20 +48,23 @@ record InstalledDistInfo(
     return files.hasFile(distInfoPath + "direct_url.json");
   }
 
-  /// The folder that it claims to be installed from.
+  /// Returns the local directory that the package was installed from, according to its untrusted
+  /// `direct_url.json`.
   Optional<UrlOrPathRequirement> readSourceDirectory() {
     return files
         .readBytes(distInfoPath + "direct_url.json")
         .flatMap(directUrlJson -> DirectUrlJson.parseSourceFolder(directUrlJson, release.name()));
   }
 
-  /// Whether an installer writes this file itself, whatever the wheel has there.
+  /// Returns true for a `.dist-info` file that the installer writes itself, such as `INSTALLER` or
+  /// `RECORD`.
   boolean isInstallerMetadata(String path) {
     return path.startsWith(distInfoPath)
         && INSTALLER_METADATA_PATTERN.matcher(path.substring(distInfoPath.length())).matches();
   }
 
-  /// Those notes that hold nothing but text.
+  /// Returns the `.dist-info` files that the installer wrote, such as `INSTALLER`. Skips any file
+  /// that does not hold the expected plain text or JSON.
   Stream<String> listInstallerMetadata() {
     return files.pathsUnder(distInfoPath).stream()
         .filter(this::isInstallerMetadata)
@@ -76,7 +78,7 @@ record InstalledDistInfo(
                 .isPresent());
   }
 
-  /// The regular files that its `RECORD` lists.
+  /// Returns the paths in the package's `RECORD` that exist as regular files.
   List<String> listRecordedFiles() {
     return readRecordEntries().stream()
         .map(this::toEnvironmentPath)
@@ -85,7 +87,8 @@ record InstalledDistInfo(
         .toList();
   }
 
-  /// The files that its `RECORD` lists with a hash, if all still have that hash.
+  /// Returns the files that `RECORD` lists with a hash. Returns empty if there are none, or if any
+  /// is missing or modified.
   Optional<List<String>> listFilesIfUnmodified() {
     List<WheelRecordFile.Entry> hashedEntries =
         readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
@@ -109,7 +112,8 @@ record InstalledDistInfo(
     }
   }
 
-  /// A `RECORD` may give absolute paths, as Poetry's does for the project itself.
+  /// Returns the path of a `RECORD` entry relative to the environment's root, or an empty string if
+  /// the path is invalid. Handles absolute paths, which Poetry writes for the root project.
   private String toEnvironmentPath(WheelRecordFile.Entry entry) {
     try {
       Path sitePackages =

@@ -20,11 +20,11 @@ import org.asaman.proof.project.StaticallyAnalyzedProject;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.DiskFileTree;
 
-/// A project of the user's that is installed from its folder.
+/// One of the user's own projects, installed into a virtual environment from a local directory.
 public record InstalledFirstPartyProject(
     InstalledDistInfo distInfo, Path directory, StaticallyAnalyzedProject analyzedProject) {
-  /// The installer's note only says where to look. The user's files must confirm both the folder
-  /// and the name.
+  /// Finds the user's own projects among the installed packages. Because `direct_url.json` is
+  /// untrusted, the user's project files must confirm each project's directory and name.
   static List<InstalledFirstPartyProject> findAll(VirtualEnvironment environment) {
     FirstPartyProjectDetector projectDetector =
         new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
@@ -76,7 +76,8 @@ public record InstalledFirstPartyProject(
         distInfo, directory, StaticallyAnalyzedProject.analyze(files, distInfo.release()));
   }
 
-  /// The files of a project and the folders that hold them, without caches and environments.
+  /// Lists a project's files and the directories that contain them. Skips `.git`, caches and
+  /// virtual environments.
   public static Stream<Path> listFilesAndDirectories(Path directory) {
     DiskFileTree files =
         DiskFileTree.scanTrusted(directory, InstalledFirstPartyProject::isGeneratedDirectory);
@@ -103,10 +104,10 @@ public record InstalledFirstPartyProject(
     return distInfo.release();
   }
 
-  /// Whether a path leads to the project's own files, and not into an environment, a cache or an
-  /// archive there.
+  /// Returns true if a path points into the project's own source. Virtual environments, caches and
+  /// archives inside the project directory do not count.
   ///
-  /// @param wheelhouse a folder whose content came from somebody else
+  /// @param wheelhouse a directory of third-party wheels, which does not count either
   boolean contains(Path path, Optional<Path> wheelhouse) {
     if (!path.isAbsolute()
         || !path.equals(path.normalize())
@@ -132,8 +133,8 @@ public record InstalledFirstPartyProject(
                     || wheelhouse.map(PathCanonicalizer::of).equals(Optional.of(ancestor)));
   }
 
-  /// Whether its settings declare an entry point. One that code computes must name a module of the
-  /// project.
+  /// Returns true if the project declares the entry point. If build code computes the entry points,
+  /// any entry point that names one of the project's modules is accepted.
   boolean declaresEntryPoint(String entryPoint) {
     PartiallyKnownList<String> declaredEntryPoints = analyzedProject.metadata().entryPoints();
     String module = entryPoint.replaceFirst("^.*? = ([^:\\[]*).*", "$1").replace('.', '/');
@@ -145,7 +146,7 @@ public record InstalledFirstPartyProject(
                 .anyMatch(analyzedProject.files()::hasFile));
   }
 
-  /// The files of the project that a build may copy to a path of its wheel.
+  /// Returns the project files that a build might copy to `wheelPath` in the wheel.
   Stream<String> findCandidateSources(String wheelPath) {
     String pathSuffix = "/" + wheelPath.replaceFirst("^\\.data/\\w+/", "");
     Optional<String> predictedSource =

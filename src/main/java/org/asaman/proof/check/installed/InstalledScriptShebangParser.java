@@ -15,18 +15,22 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// The start of an installed script, where installers name the environment's own Python.
+/// Parses the shebang of an installed script, and checks that the shebang runs the virtual
+/// environment's own Python.
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
-  /// The kernel cuts a first line at 255 bytes.
+  /// The length limit for the interpreter's directory in a shebang. The kernel truncates the whole
+  /// line at 255 bytes.
   private static final int MAX_SHEBANG_PATH_CHARS = 230;
 
   private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
 
-  /// For paths that are long or have spaces, the shell starts Python.
+  /// Matches the `/bin/sh` wrapper that installers write when the path to Python is too long for a
+  /// shebang or contains spaces.
   private static final Pattern SHELL_WRAPPER_PATTERN =
       Pattern.compile("#!/bin/sh\n'{3}exec' ([^\r\n]+) \"\\$0\" \"\\$@\"\n' '{3}\n");
 
-  /// How `uv venv --relocatable` makes a script find its own folder.
+  /// The shell expressions that scripts use to find their own directory in an environment created
+  /// by `uv venv --relocatable`.
   private static final List<String> SCRIPT_DIRECTORY_EXPRESSIONS =
       List.of(
           "\"$(dirname -- \"$(realpath -- \"$0\")\")\"/",
@@ -35,16 +39,19 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
   private static final Pattern PYTHON_COMMAND_PATTERN =
       Pattern.compile("(.*?)(pythonw?[0-9.]*t?(?:\\.exe)?)(['\"]?)");
 
-  /// The kernel, the shell and Python all read such a path as one word.
+  /// Matches an absolute path that has no characters with a special meaning to the kernel, the
+  /// shell or Python.
   private static final Pattern PLAIN_PATH_PATTERN =
       Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
 
-  /// What follows the start of a script; empty if that runs anything but the environment's Python.
+  /// Returns a script's content after the shebang. Returns empty unless the shebang runs the
+  /// environment's Python.
   Optional<byte[]> readBody(String path) {
     return readBody(path, "");
   }
 
-  /// An installed script with the first line of its original; empty as for [#readBody].
+  /// Returns an installed script with its shebang replaced by the first line of `original`. Returns
+  /// empty unless the installed shebang runs the environment's Python.
   Optional<byte[]> readWithOriginalShebang(String path, byte[] original) {
     String text = FileContentClassifier.decodeLatin1(original);
     String originalShebang = text.substring(0, text.indexOf('\n') + 1);
@@ -97,7 +104,9 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
             directory.substring(quote.length()).replace("'\"'\"'", "'"));
   }
 
-  /// Python finds its environment by this path, so a link to the same program does not do.
+  /// Returns true if `directory` is the environment's own `bin` or `Scripts` directory. Python
+  /// finds its environment from the path it was started with, so a symlink to the interpreter from
+  /// elsewhere is not enough.
   private boolean isEnvironmentScriptsDirectory(String directory) {
     try {
       Path scriptsDirectory = Path.of(directory);

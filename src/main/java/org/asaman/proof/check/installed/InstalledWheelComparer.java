@@ -19,7 +19,7 @@ import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Compares the files of one wheel with those that are installed in their places.
+/// Compares the files in a wheel with their installed copies in a virtual environment.
 public final class InstalledWheelComparer {
   private static final Pattern DATA_MEMBER_PATTERN =
       Pattern.compile("(?s)[^/]+\\.data/([^/]+)/(.+)");
@@ -53,7 +53,7 @@ public final class InstalledWheelComparer {
     }
   }
 
-  /// The files that installing a wheel would write, named from `site-packages`.
+  /// Returns the paths that installing the wheel would write, relative to `site-packages`.
   public static List<String> listFilesToInstall(
       VirtualEnvironment environment, WheelFileHashes wheel) {
     return Stream.concat(
@@ -65,7 +65,8 @@ public final class InstalledWheelComparer {
         .toList();
   }
 
-  /// Empty for C headers, which each installer puts elsewhere.
+  /// Returns the path in the environment where a wheel member is installed. Returns empty for C
+  /// headers, whose location depends on the installer.
   private static Optional<String> resolveInstallPath(String member, String sitePackagesPath) {
     Matcher dataMatcher = DATA_MEMBER_PATTERN.matcher(member);
     if (!dataMatcher.matches()) {
@@ -79,7 +80,8 @@ public final class InstalledWheelComparer {
     };
   }
 
-  /// Records how a file differs, unless the installer has only set the first line of a script.
+  /// Records a finding for an installed file that differs from the wheel. Ignores a script whose
+  /// only change is the shebang that the installer rewrote.
   private void recordDifference(WheelFileTree wheel, String member, String path) {
     DiskFileTree files = environment.files();
     if (!files.hasFile(path)) {
@@ -109,7 +111,7 @@ public final class InstalledWheelComparer {
     }
   }
 
-  /// How many files of the wheel are not installed as it has them.
+  /// Returns the number of the wheel's files that are missing or modified in the environment.
   public int differenceCount() {
     return findingsByPath.size();
   }
@@ -118,7 +120,8 @@ public final class InstalledWheelComparer {
     return installPaths;
   }
 
-  /// The finding for each path that differs.
+  /// Returns a finding for each of the wheel's files that is missing or modified in the
+  /// environment.
   Map<String, VerificationFinding> findingsByPath() {
     return findingsByPath;
   }

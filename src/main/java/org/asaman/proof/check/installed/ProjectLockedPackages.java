@@ -23,20 +23,21 @@ import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.DependencyToVerify;
 
-/// The packages that the project around an environment locks, in any group or extra and for any
-/// platform.
+/// All packages that a project locks, across all groups, extras and platforms.
 ///
-/// @param lockFiles one lock, or all the requirements files that stand for one
-/// @param projectName the name of the project itself, which most locks leave out
+/// @param lockFiles the lock file, or the requirements files that serve as the lock
+/// @param projectName the name of the project itself, which most lock files omit
 public record ProjectLockedPackages(
     List<Path> lockFiles, List<RequirementLine> requirements, Optional<ProjectName> projectName) {
-  /// The lock of the folder that holds the environment, or else that of the current folder.
+  /// Reads the locked packages of the project that contains the virtual environment. Falls back to
+  /// the project in the current directory.
   public static Optional<ProjectLockedPackages> findForEnvironment(VirtualEnvironment environment) {
     return findInDirectory(ProjectDependencyFiles.projectFolderOf(environment.root().normalize()))
         .or(() -> findInDirectory(Path.of("")));
   }
 
-  /// Requirements files that pin nothing are no lock.
+  /// Reads the locked packages of the project in a directory. Returns empty if the project has
+  /// neither a lock file nor pinned requirements.
   public static Optional<ProjectLockedPackages> findInDirectory(Path projectDirectory) {
     List<Path> lockFiles =
         Stream.concat(
@@ -70,7 +71,8 @@ public record ProjectLockedPackages(
     return findRequirements(name).findAny().isPresent();
   }
 
-  /// If one line pins the package, a looser line elsewhere permits no other version.
+  /// Returns true if the lock files allow the release. If one requirement pins the package, a
+  /// looser requirement elsewhere does not allow other versions.
   public boolean allowsRelease(Release release) {
     boolean isPinned = !lockedVersions(release.name()).isEmpty();
     return (!isPinned && projectName.equals(Optional.of(release.name())))
@@ -112,8 +114,8 @@ public record ProjectLockedPackages(
         .toList();
   }
 
-  /// Whether it lists a folder of the user's under this name. A line such as `-e libs/tool` has no
-  /// name if only `setup.py` states one.
+  /// Returns true if the lock files list the package as a local project. An unnamed entry such as
+  /// `-e libs/tool` matches any package that is not otherwise listed.
   boolean hasLocalProject(ProjectName name) {
     return requirements.stream()
         .map(RequirementLine::target)
@@ -122,7 +124,10 @@ public record ProjectLockedPackages(
             localProject.name().map(name::equals).orElseGet(() -> !containsPackage(name)));
   }
 
-  /// Whether a lock takes this package from this real path, wherever that lies.
+  /// Returns true if a lock file installs the package from `directory`, which may be outside the
+  /// project.
+  ///
+  /// @param directory a path with all symlinks resolved
   boolean hasLocalProjectAt(ProjectName name, Path directory) {
     DependencyFileReader reader =
         new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);

@@ -10,16 +10,18 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// A `.pth` file in `site-packages`. At each start, Python runs its imports and adds its other
-/// lines to the path.
+/// A `.pth` file in `site-packages`. At startup, Python runs the file's `import` lines and adds the
+/// other lines to `sys.path`.
 ///
-/// @param lines without empty lines and comments
+/// @param lines the file's lines, without blank lines and comments
 record PthFile(Path sitePackages, List<String> lines) {
-  /// Versions of Python differ in whether they end a line at these, or strip them.
+  /// Matches control and Unicode space characters that only some Python versions strip or treat as
+  /// line breaks in a `.pth` file.
   private static final Pattern AMBIGUOUS_CHARACTERS =
       Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\uFEFF\\uFFFD]|^\\p{Z}|\\p{Z}$");
 
-  /// Empty for any other file, and for one that is too large to read.
+  /// Reads a `.pth` file. Returns empty if `path` is not a `.pth` file directly in `site-packages`,
+  /// or is too large to read.
   static Optional<PthFile> read(VirtualEnvironment environment, String path) {
     return environment
         .findContainingSitePackages(path)
@@ -38,7 +40,7 @@ record PthFile(Path sitePackages, List<String> lines) {
                     .toList()));
   }
 
-  /// The folders and archives that it adds.
+  /// Returns the directories and archives that this file adds to `sys.path`.
   Stream<Path> sysPathEntries() {
     return lines.stream()
         .filter(line -> !line.startsWith("import "))
@@ -47,7 +49,8 @@ record PthFile(Path sitePackages, List<String> lines) {
         .map(Path::normalize);
   }
 
-  /// A path from an untrusted file; empty if Python may read another one there.
+  /// Parses a path from an untrusted file. Returns empty if the path is invalid, or has characters
+  /// that Python versions interpret differently.
   static Optional<Path> parsePath(String text) {
     return AMBIGUOUS_CHARACTERS.matcher(text).find()
         ? Optional.empty()

@@ -16,7 +16,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.tree.DiskFileTree;
 
-/// Compares the `.pyc` files of an environment with their sources. No module is run.
+/// Compares the `.pyc` files in a virtual environment with their `.py` sources, without running any
+/// of the modules.
 record PycToSourceComparer(VirtualEnvironment environment) {
   private static final Duration COMPILE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -26,7 +27,8 @@ record PycToSourceComparer(VirtualEnvironment environment) {
   private static final Pattern PYTEST_PYC_PATTERN =
       Pattern.compile(PYCACHE_PREFIX_REGEX + "-pytest-[0-9.]+\\.pyc");
 
-  /// The module that Python would load a file for.
+  /// Returns the `.py` file that belongs to a `.pyc` file in `__pycache__`. Returns empty for other
+  /// paths, or if the source is missing.
   Optional<String> findSourceFile(String path) {
     return findSourceFile(CPYTHON_PYC_PATTERN, path);
   }
@@ -41,12 +43,14 @@ record PycToSourceComparer(VirtualEnvironment environment) {
         .filter(files::isRegularFile);
   }
 
-  /// pytest rewrites the assertions of a module, so nobody else can make the same bytecode.
+  /// Returns true for a `.pyc` file that pytest wrote. pytest rewrites assertions, so compiling the
+  /// source cannot reproduce such a file.
   boolean isPytestBytecode(String path) {
     return findSourceFile(PYTEST_PYC_PATTERN, path).isPresent();
   }
 
-  /// Those of the files that are not what their source compiles to.
+  /// Returns the `.pyc` files that differ from their freshly compiled source. Returns all of
+  /// `pycPaths` if the comparison crashes or times out.
   List<String> findMismatches(List<String> pycPaths, PythonInterpreter python) {
     if (pycPaths.isEmpty()) {
       return List.of();
@@ -69,7 +73,7 @@ record PycToSourceComparer(VirtualEnvironment environment) {
               .withResourceLimits()
               .run();
       if (processResult.exitCode() != 0) {
-        return pycPaths; // what breaks the reader is no honest bytecode
+        return pycPaths; // Valid bytecode would not crash the script, so report every file.
       }
       return Stream.of(processResult.stdout().split("\0")).filter(path -> !path.isEmpty()).toList();
     } catch (TimeoutException _) {

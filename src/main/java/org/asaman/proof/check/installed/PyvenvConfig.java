@@ -10,16 +10,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What Python reads from `pyvenv.cfg`.
+/// The settings that Python reads from `pyvenv.cfg`.
 ///
-/// @param home the folder from which Python looks for its standard library
+/// @param home the directory where Python starts searching for its standard library
 record PyvenvConfig(Path home, boolean includesSystemSitePackages) {
   private static final int MAX_FILE_BYTES = 32 << 10;
 
   private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w-]+) *= *(\\P{Cc}*)");
 
-  /// Empty if the file has no absolute `home`, repeats a key or has a line of another form. Python
-  /// has two readers for it: one takes the first value of a key, and the other the last.
+  /// Parses an environment's `pyvenv.cfg`. Returns empty if the file has no absolute `home`, a
+  /// malformed line or a duplicate key.
+  ///
+  /// Duplicate keys are ambiguous, because one of Python's two parsers takes the first value and
+  /// the other takes the last.
   static Optional<PyvenvConfig> read(VirtualEnvironment environment) {
     byte[] content =
         environment

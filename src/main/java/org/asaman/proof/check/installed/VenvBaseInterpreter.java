@@ -13,10 +13,11 @@ import org.asaman.proof.rules.FindingCollector;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.DiskFileTree;
 
-/// The installation of Python that an environment runs on. It must be one that asaman found by
-/// itself, or that the user named.
+/// Identifies the Python installation that a virtual environment is based on. Only installations
+/// that asaman discovered or the user specified are trusted.
 public final class VenvBaseInterpreter {
-  /// Python 3.14 also makes a link whose name starts with a pi.
+  /// Matches the names of Python executables, including the alias starting with the Greek letter pi
+  /// that Python 3.14 creates.
   private static final Pattern EXECUTABLE_NAME_PATTERN =
       Pattern.compile("(pythonw?|\\x{1D70B}thon)(3(\\.\\d+)?t?)?(\\.exe)?");
 
@@ -42,7 +43,8 @@ public final class VenvBaseInterpreter {
     return interpreter;
   }
 
-  /// Why `pyvenv.cfg` leads to code that cannot be checked, and what to do.
+  /// Returns an error message with a suggested fix if `pyvenv.cfg` could make Python load code that
+  /// asaman cannot check.
   public Optional<String> findConfigProblem() {
     if (config.isEmpty()) {
       return Optional.of(
@@ -78,8 +80,9 @@ public final class VenvBaseInterpreter {
             || resolvesToOwnStdlib(home, homeAndAncestors, python));
   }
 
-  /// A folder with a link to the program may still lead to another standard library: Python takes
-  /// the nearest folder above `home` that has one of these files.
+  /// Returns true if Python, started from `home`, would load its own standard library rather than
+  /// another one. Python uses the nearest ancestor of `home` that has a landmark file such as
+  /// `lib/python3.12/os.py`.
   private static boolean resolvesToOwnStdlib(
       Path home, List<Path> homeAndAncestors, PythonInterpreter python) {
     String stdlibDirectoryName = "python" + python.name().minor();
@@ -102,13 +105,15 @@ public final class VenvBaseInterpreter {
             .allMatch(PathCanonicalizer.of(python.basePrefix())::equals);
   }
 
-  /// Whether a path is one of the environment's names for Python, such as `bin/python3`.
+  /// Returns true if the path names one of the environment's Python executables, such as
+  /// `bin/python3`.
   static boolean isPythonExecutable(String path) {
     return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
         && EXECUTABLE_NAME_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
   }
 
-  /// Whether a file is a link to this Python's program or shared library, or a copy of it.
+  /// Returns true if the file is a symlink to, or a copy of, the base interpreter's executable or
+  /// shared library.
   boolean providesFile(String path) {
     return interpreter
         .filter(python ->
@@ -120,8 +125,9 @@ public final class VenvBaseInterpreter {
         .isPresent();
   }
 
-  /// Python follows the text of its link, and looks for its library there. So the link may take no
-  /// detour.
+  /// Returns true if a symlink points directly into the interpreter's home directory, or to a
+  /// sibling such as `python3`. Python searches for its standard library from the link's target, so
+  /// an indirect link could load other code.
   private boolean linksDirectlyToInterpreter(String path, PythonInterpreter python) {
     Path link = environment.files().toDiskPath(path);
     Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));

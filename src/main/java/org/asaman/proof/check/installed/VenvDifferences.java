@@ -16,16 +16,14 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.VerificationFinding;
 
-/// How an environment differs from the wheels that it should have. It may have other packages too,
-/// which stay unchecked.
+/// The differences between a virtual environment and the wheels that should be installed in it.
+/// Additional packages are allowed, but are not checked.
 ///
-/// @param findingsByRelease the findings of each installed wheel and own project that has any
-/// @param strayFiles the files of no package
-/// @param strayDataFiles those of them that Python would not run, such as a cache that a package
-///   wrote
-/// @param staleBytecode the cached bytecode that has no source, or differs from it. uv leaves that
-///   of a top-level module behind
-/// @param configProblem why Python may import code from elsewhere
+/// @param strayFiles the files that belong to no package
+/// @param strayDataFiles the stray files that Python would not run, such as caches
+/// @param staleBytecode the `.pyc` files whose source differs or is gone, as after uv uninstalls a
+///   top-level module
+/// @param configProblem a message if `pyvenv.cfg` lets Python import unchecked code
 public record VenvDifferences(
     Map<Release, List<VerificationFinding>> findingsByRelease,
     List<VerificationFinding> strayFiles,
@@ -50,7 +48,8 @@ public record VenvDifferences(
                     new InstalledWheelComparer(
                         environment, release, Objects.requireNonNull(wheels.get(release)))))
         .forEach(entry -> wheelComparers.put(entry.getKey(), entry.getValue()));
-    // Of several wheels with one path, such as tests/__init__.py, the last to be installed wins.
+    // If several wheels contain the same path, such as tests/__init__.py, the last one installed
+    // wins. So a match with any wheel is enough.
     wheelComparers
         .values()
         .forEach(wheel ->
@@ -74,7 +73,8 @@ public record VenvDifferences(
     for (Release release : environment.releases()) {
       List<VerificationFinding> findings = new ArrayList<>(verifier.findings(Optional.of(release)));
       if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
-        // Another wheel of this release may have more files.
+        // Attribute stray files in this release's RECORD to the release: a different wheel with
+        // more files may be installed.
         Set<String> recordedFiles = Set.copyOf(environment.listRecordedFiles(release));
         strayFiles.stream()
             .filter(finding -> recordedFiles.contains(finding.path()))

@@ -20,8 +20,8 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.DiskFileTree;
 
-/// Gives every file of a virtual environment an origin: a wheel, an installer, the user's own
-/// project or Python. Any other file is a finding, or is named as unchecked.
+/// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
+/// project or Python itself. Any other file is reported as a finding or listed as unchecked.
 public final class VenvFileVerifier {
   private final VirtualEnvironment environment;
   private final DiskFileTree files;
@@ -37,24 +37,23 @@ public final class VenvFileVerifier {
   private final Set<String> uncomparedPaths = new HashSet<>();
   private final Set<VerificationCoverage.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
-  /// The commands that are as one package has them. Of several packages with one command, the last
-  /// to be installed wins.
+  /// The installed scripts that match at least one package. One match is enough, because packages
+  /// with the same script name overwrite each other's script.
   private final Set<String> intactScripts = new HashSet<>();
 
-  /// What an environment is compared with.
+  /// The wheels that a virtual environment is compared with.
   ///
-  /// @param wheels the wheel of each release that has one
-  /// @param wheelhouse where they are, if they are the user's own
-  /// @param allowsOtherPackages whether the caller names all other packages as unchecked. Their
-  ///   files are then no findings
+  /// @param wheelhouse the directory of the wheels, if they were built locally
+  /// @param allowsOtherPackages whether to ignore the files of all other packages, which the caller
+  ///   must then report as unchecked
   public record ExpectedPackages(
       Map<Release, InstalledWheelComparer> wheels,
       Optional<Path> wheelhouse,
       boolean allowsOtherPackages) {}
 
-  /// Compares all files.
+  /// Verifies all files in the environment.
   ///
-  /// @param python compiles modules, to compare their bytecode
+  /// @param python the interpreter that compiles sources for comparison with their `.pyc` files
   public VenvFileVerifier(
       VirtualEnvironment environment,
       ExpectedPackages expected,
@@ -93,7 +92,8 @@ public final class VenvFileVerifier {
     checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
-  /// The findings of a package, or those of the files that belong to none.
+  /// Returns the findings for a package. If `owner` is empty, returns the findings for files that
+  /// belong to no package.
   public List<VerificationFinding> findings(Optional<Release> owner) {
     return fileFindings.stream()
         .filter(fileFinding -> fileFinding.owner().equals(owner))
@@ -135,8 +135,9 @@ public final class VenvFileVerifier {
     }
   }
 
-  /// A package without a wheel fails, unless the user accepts it. Its files are then not reported
-  /// one by one. Only one from outside an index may run code at Python's start.
+  /// Skips the files of a package that has no wheel to compare with, because the package is
+  /// reported as a whole. Files that run at Python startup are skipped only if the package was
+  /// installed from a direct URL.
   private void addPackageWithoutWheel(InstalledDistInfo distInfo) {
     for (String path : listClaimedFiles(distInfo)) {
       boolean belongsToPackage =
@@ -158,8 +159,8 @@ public final class VenvFileVerifier {
         && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
   }
 
-  /// Whether a file of no package lies in `site-packages`, and Python would neither import nor
-  /// start it. Caches are often pickles.
+  /// Returns true if the finding is about an unowned file in `site-packages` that Python would
+  /// neither import nor run. Pickle files count as data, because packages often use them as caches.
   boolean isStrayDataFile(VerificationFinding finding) {
     String member = finding.path();
     return finding.type() == FindingType.INSTALLED_STRAY
@@ -169,7 +170,8 @@ public final class VenvFileVerifier {
         && !importPath.isAddedByPthFile(environment.sitePackages().resolve(member));
   }
 
-  /// The files that Python runs at its start, of packages that were not compared.
+  /// Returns the files that run at Python startup, such as `.pth` files, and belong to packages
+  /// that were not checked.
   List<String> listUncheckedStartupFiles() {
     return uncomparedPaths.stream()
         .map(environment::relativizeToSitePackages)
@@ -178,7 +180,8 @@ public final class VenvFileVerifier {
         .toList();
   }
 
-  /// The files that a package's `RECORD` lists, without those that it has no say in.
+  /// Returns the files in a package's `RECORD` that the package is allowed to own. Excludes, for
+  /// example, other packages' files, bytecode and the Python executable.
   private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
     return distInfo.listRecordedFiles().stream()
         .filter(path ->
@@ -222,7 +225,8 @@ public final class VenvFileVerifier {
     }
   }
 
-  /// Without a known Python there is nothing to compare with, and `pyvenv.cfg` fails instead.
+  /// Reports a Python executable that does not match the base interpreter. If the base interpreter
+  /// is unknown, the separate check of `pyvenv.cfg` fails instead.
   private void checkPythonExecutable(String path) {
     if (OperatingSystem.isWindows()) {
       markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);

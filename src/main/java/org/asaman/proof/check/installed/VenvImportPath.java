@@ -10,14 +10,16 @@ import java.util.regex.Pattern;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// The places from which an environment loads code. Every file there needs an origin.
+/// The locations from which a virtual environment can load code. Every file in these locations must
+/// be verified.
 final class VenvImportPath {
-  /// A script imports from its own folder. Debian's Python also looks for `dist-packages` in `lib`
-  /// and `local`.
+  /// Matches paths in the environment's directories from which Python can import. Scripts import
+  /// from `bin`, and Debian's Python also searches `lib` and `local` for `dist-packages`.
   private static final Pattern CODE_DIRECTORY_PATTERN =
       Pattern.compile("(?is)(bin|scripts|lib|lib64|local)(/.*)?");
 
-  /// On Windows, Python also imports from the top of an environment.
+  /// Matches modules and startup files in the environment's root directory, from which Python
+  /// imports on Windows.
   private static final Pattern WINDOWS_ROOT_CODE_PATTERN =
       Pattern.compile("(?i)[^/]+\\.(_?pth|start|py[cwd]?)|[^/]+/__init__\\.[^/]+");
 
@@ -26,7 +28,9 @@ final class VenvImportPath {
   private final Set<String> modules = new HashSet<>();
   private final Set<String> packages = new HashSet<>();
 
-  /// @param wheelFiles the paths of all files that wheels install
+  /// Collects the modules and `.pth` entries of the installed wheels.
+  ///
+  /// @param wheelFiles the paths of all files that the wheels install
   VenvImportPath(VirtualEnvironment environment, Set<String> wheelFiles) {
     this.environment = environment;
     this.pthEntries =
@@ -55,19 +59,21 @@ final class VenvImportPath {
                         || entry.startsWith(environment.files().toDiskPath(path))));
   }
 
-  /// Whether a `.pth` file adds this very file, which Python then reads as an archive.
+  /// Returns true if a `.pth` file adds `file` to `sys.path`, so that Python would import from it
+  /// as a zip archive.
   boolean isAddedByPthFile(Path file) {
     return pthEntries.stream().anyMatch(entry -> entry.startsWith(file));
   }
 
-  /// What the `.pth` files of wheels add from outside the environment.
+  /// Returns the existing paths outside the environment that the wheels' `.pth` files add to
+  /// `sys.path`.
   List<Path> listExternalEntries() {
     return pthEntries.stream()
         .filter(entry -> !entry.startsWith(environment.realRoot()) && Files.exists(entry))
         .toList();
   }
 
-  /// Whether Python could import a file in place of a module or a namespace package of a wheel.
+  /// Returns true if the file could shadow a module or namespace package that a wheel installed.
   boolean shadowsWheelModule(String path) {
     return toModulePath(path)
         .filter(module -> modules.contains(module) || packages.contains(module + "/"))

@@ -29,11 +29,12 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.DiskFileTree;
 
-/// The layout and the files of a virtual environment. Paths start at its folder.
+/// The layout, files and installed packages of a Python virtual environment. String paths are
+/// relative to the environment's root unless stated otherwise.
 public final class VirtualEnvironment {
   public static final String CONFIG_FILE_NAME = "pyvenv.cfg";
 
-  /// Where `asaman sync` lists what it installed.
+  /// The file in which `asaman sync` lists the packages that it installed.
   public static final String MANIFEST_FILE_NAME = "asaman-installed.json";
 
   private final Path root;
@@ -101,7 +102,7 @@ public final class VirtualEnvironment {
             .toList());
   }
 
-  /// Its folder, as the user named it.
+  /// Returns the environment's root directory as the user specified it, without resolving symlinks.
   public Path root() {
     return root;
   }
@@ -110,7 +111,7 @@ public final class VirtualEnvironment {
     return realRoot;
   }
 
-  /// The minor version of its Python.
+  /// Returns the environment's Python version, such as `3.12`.
   public String pythonVersion() {
     return pythonVersion;
   }
@@ -119,12 +120,13 @@ public final class VirtualEnvironment {
     return realRoot.resolve(sitePackagesPaths.getFirst());
   }
 
-  /// The `site-packages` that holds a path. Some systems have a second one for machine code.
+  /// Returns the `site-packages` directory that contains the path. Some systems have a second one
+  /// under `lib64` for native packages.
   Optional<String> findContainingSitePackages(String path) {
     return sitePackagesPaths.stream().filter(path::startsWith).findFirst();
   }
 
-  /// The folder of commands.
+  /// Returns `bin/`, or `Scripts/` on Windows.
   static String scriptsDirectory() {
     return OperatingSystem.current().scriptsFolder() + "/";
   }
@@ -141,13 +143,13 @@ public final class VirtualEnvironment {
     return List.copyOf(packages.keySet());
   }
 
-  /// The release must be installed.
+  /// Returns the `.dist-info` metadata of a release, which must be installed.
   InstalledDistInfo distInfo(Release release) {
     return Objects.requireNonNull(packages.get(release));
   }
 
-  /// The files that the installer wrote for a release, if all are still as its `RECORD` says.
-  /// Anybody can rewrite that list, so it proves nothing.
+  /// Returns a release's installed files, or empty if any file no longer matches its hash in
+  /// `RECORD`. This does not rule out tampering, because an attacker can rewrite `RECORD` too.
   public Optional<Set<String>> listFilesIfUnmodified(Release release) {
     return distInfo(release)
         .listFilesIfUnmodified()
@@ -155,7 +157,7 @@ public final class VirtualEnvironment {
             paths.stream().map(this::relativizeToSitePackages).collect(Collectors.toSet()));
   }
 
-  /// The files that a release's `RECORD` lists and that are there, named from `site-packages`.
+  /// Returns the existing files that a release's `RECORD` lists, relative to `site-packages`.
   public List<String> listRecordedFiles(Release release) {
     return distInfo(release).listRecordedFiles().stream()
         .map(this::relativizeToSitePackages)
@@ -166,12 +168,13 @@ public final class VirtualEnvironment {
     return sitePackagesPaths.getFirst();
   }
 
-  /// The `.dist-info` folder of an installed release.
+  /// Returns the absolute path of an installed release's `.dist-info` directory.
   public Path distInfoDirectory(Release release) {
     return realRoot.resolve(distInfo(release).distInfoPath());
   }
 
-  /// The folder that its installer noted as the origin of a release.
+  /// Returns the local directory that a release was installed from, according to its
+  /// `direct_url.json`.
   public Optional<LocalProjectFolder> findSourceDirectory(Release release) {
     return distInfo(release)
         .readSourceDirectory()
@@ -186,12 +189,13 @@ public final class VirtualEnvironment {
     return firstPartyProjects.get();
   }
 
-  /// The releases that were installed from the user's own project folders.
+  /// Returns the releases that were installed from the user's own project directories.
   public List<Release> firstPartyReleases() {
     return firstPartyProjects().stream().map(InstalledFirstPartyProject::release).toList();
   }
 
-  /// The releases whose installer noted no folder, checkout or file as their origin.
+  /// Returns the releases that were installed from a package index, meaning that they have no
+  /// `direct_url.json`.
   public List<Release> releasesFromIndex() {
     return packages.values().stream()
         .filter(distInfo -> !distInfo.hasDirectUrl())
@@ -199,7 +203,8 @@ public final class VirtualEnvironment {
         .toList();
   }
 
-  /// Findings name a file as `RECORD` does: from `site-packages`.
+  /// Converts a path relative to the environment's root into a path relative to `site-packages`, as
+  /// `RECORD` uses.
   String relativizeToSitePackages(String path) {
     String sitePackagesPath = sitePackagesPaths.getFirst();
     return path.startsWith(sitePackagesPath)
@@ -211,7 +216,7 @@ public final class VirtualEnvironment {
     return VerificationFinding.of(rule, relativizeToSitePackages(path));
   }
 
-  /// A finding that shows the line at fault.
+  /// Creates a finding for a file, quoting the offending line if one is given.
   VerificationFinding createFinding(FindingType rule, String path, Optional<String> line) {
     return createFinding(rule, path)
         .withHeadlineDetail(

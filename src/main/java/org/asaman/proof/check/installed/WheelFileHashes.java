@@ -8,10 +8,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A wheel as one pass over its archive shows it. Its `RECORD` is only a claim, and is not used.
+/// The SHA-256 hashes of all files in a wheel, computed from the archive because `RECORD` cannot be
+/// trusted.
 ///
-/// @param sha256ByPath the hash of each file, by its path in the wheel
-/// @param entryPointsText the text of `entry_points.txt`, if it has one
+/// @param entryPointsText the content of `entry_points.txt`, or an empty string if the wheel has
+///   none
 public record WheelFileHashes(
     Path file, SortedMap<String, String> sha256ByPath, String entryPointsText) {
   public static WheelFileHashes read(Release release, Path file) {

@@ -11,18 +11,20 @@ import org.asaman.proof.rules.FindingCollector;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Finds lines that only the published file has. Reads whole files, since a comparison lists only
-/// the first differences.
+/// Finds lines that a file has in the published wheel but not in the rebuilt wheel. Reads both
+/// files in full, because the archive diff is truncated.
 record AddedLineFinder(PublishedAndRebuiltWheels wheels, String path) {
 
-  /// Whether the rebuilt file has all lines of the published one, in the same order.
+  /// Returns true if the rebuilt file contains every non-blank line of the published file, in the
+  /// same order.
   boolean hasNoAddedLines() {
     return readLines(wheels.published).isPresent()
         && readLines(wheels.rebuilt).isPresent()
         && findFirstAddedLine().isEmpty();
   }
 
-  /// The first such line, ready to print.
+  /// Returns the first line that the published file adds or moves compared with the rebuilt file,
+  /// sanitized for display.
   Optional<String> findFirstAddedLine() {
     Optional<List<String>> rebuiltContent =
         wheels.rebuilt.hasFile(path) ? readLines(wheels.rebuilt) : Optional.of(List.of());

@@ -7,16 +7,18 @@ import java.util.regex.Pattern;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.requirements.Version;
 
-/// The backend that wrote a wheel, and its version, which may be empty.
+/// The build backend that wrote a wheel. The version is an empty string if the wheel does not state
+/// one.
 record BuildBackendNameAndVersion(String name, String version) {
   private static final Pattern GENERATOR_FIELD_PATTERN =
       Pattern.compile(
           "(?im)^Generator:\\s*([a-z0-9._-]{1,60})\\s*\\(?\\s*v?([0-9][^\\s()]{0,60})?");
 
-  /// From this version on setuptools writes wheels itself, and says so.
+  /// Selects a setuptools that still writes wheels through the separate `wheel` package. Since
+  /// 70.1, setuptools writes wheels itself.
   private static final String OLD_SETUPTOOLS_REQUIREMENT = "setuptools<70.1";
 
-  /// What the text of a WHEEL file names.
+  /// Parses the `Generator` field of a `WHEEL` file, such as `Generator: hatchling 1.25.0`.
   static Optional<BuildBackendNameAndVersion> parse(String wheelFileText) {
     Matcher field = GENERATOR_FIELD_PATTERN.matcher(wheelFileText);
     return field.find()
@@ -26,9 +28,11 @@ record BuildBackendNameAndVersion(String name, String version) {
         : Optional.empty();
   }
 
-  /// The requirements that bring the tools which wrote the wheel.
+  /// Returns the requirements that install this backend version, such as `flit-core==3.9.0`.
+  /// Returns an empty list for an unknown backend or version.
   List<String> toBuildRequirements(PyprojectBuildSystem buildSystem) {
-    // A version with a local part or a day in it was never released as such.
+    // Strip a local version or a date suffix such as `.post20200210`, because no such release
+    // exists on the index.
     Optional<Version> releasedVersion =
         Version.tryParse(version.replaceFirst("\\+.*|\\.post20\\d{6}$", ""));
     if (releasedVersion.isEmpty()) {
@@ -59,7 +63,8 @@ record BuildBackendNameAndVersion(String name, String version) {
     };
   }
 
-  /// Whether this is a setuptools that lets an installed `wheel` write METADATA.
+  /// Returns true for setuptools 71 through 75.5, which use a separately installed `wheel` package,
+  /// if present, to write `METADATA`.
   boolean usesInstalledWheelPackage() {
     return name.equals("setuptools")
         && Version.tryParse(version)

@@ -25,15 +25,20 @@ import org.asaman.proof.recipe.HermeticRebuildSettings;
 import org.asaman.proof.recipe.RebuildCompilerSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// Compares the wheel with its nearest rebuild: it proves machine code, and checks that the recipe
-/// changed nothing that gets installed.
+/// Produces a wheel's final verification result from the rebuild that matched the wheel best.
+/// Optionally verifies machine code, and checks that non-default build settings did not change the
+/// installed files.
 record ClosestRebuildVerifier(
     WheelRebuildContext context,
     RebuildResultCollector resultCollector,
     RebuildInterpreterSelector interpreters,
     boolean checksMachineCode,
     ProgressListener listener) {
-  /// What is said of the wheel that was asked about, which may be another than the hosted one.
+  /// Returns the verification result for `wheel`, based on the rebuild that matched best.
+  ///
+  /// @param publishedWheel the index's copy of the wheel, if there is one
+  /// @param wheel the wheel that the user asked about, which may be a local file with different
+  ///   content
   WheelVerificationResult verify(
       Optional<InspectedPublishedWheel> publishedWheel,
       InspectedPublishedWheel wheel,
@@ -137,8 +142,9 @@ record ClosestRebuildVerifier(
         .ifPresent(remarks::add);
   }
 
-  /// The tags of a wheel are its uploader's choice. So the name that the source gives its wheel
-  /// decides whether the pins were for it.
+  /// Makes unverified machine code fail if the project's build lock pins a toolchain for this
+  /// wheel. Looks up the toolchain by the rebuilt wheel's tags, because an uploader could retag the
+  /// published wheel to evade the check.
   private RebuildComparisonResult enforceHermeticLock(
       RebuildComparisonResult comparison, List<String> remarks) {
     Optional<VerificationFinding> machineCodeFinding =

@@ -14,17 +14,19 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistFileListing;
 
-/// When a wheel was built, which decides the versions of its build tools.
+/// The estimated time at which a published wheel was built. A rebuild uses the build tool versions
+/// that were available at that time.
 record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
-  /// Where the date comes from.
+  /// The source of a build date: an explicit value such as the upload time, the timestamps in the
+  /// archives, or nothing at all.
   enum DateSource {
     STATED,
     ARCHIVES,
     NONE
   }
 
-  /// Without a stated time: after its source was published, and a day after the newest file in
-  /// either archive.
+  /// Estimates when a wheel was built. Uses `statedTime` if present, or else the later of the
+  /// sdist's upload time and one day after the newest file in the wheel or sdist.
   static EstimatedWheelBuildDate estimate(
       Optional<Instant> statedTime,
       WheelArchiveProperties wheel,
@@ -47,14 +49,16 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
             () -> new EstimatedWheelBuildDate(now.truncatedTo(ChronoUnit.DAYS), DateSource.NONE));
   }
 
-  /// How many days earlier the publisher may have installed the tools.
+  /// Returns the numbers of days to go back from the build date when retrying with older build
+  /// tools.
   List<Integer> lookbackDays() {
     return dateSource == DateSource.NONE
         ? List.of(150, 300, 450, 600, 750, 900, 1200, 1500, 1800)
         : List.of(7, 30, 90, 180, 365, 730, 1095);
   }
 
-  /// Says so if the date is a guess.
+  /// Returns a note for the report if the build date was guessed, or empty if the date was given
+  /// explicitly.
   Optional<String> describeUncertainty() {
     return switch (dateSource) {
       case STATED -> Optional.empty();
@@ -69,8 +73,9 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
     };
   }
 
-  /// The date that `asaman build --release` gives all files of the source distribution. Its wheel
-  /// keeps the default time, which ZIP rounds to an even second.
+  /// Returns the release date if the sdist and wheel appear to come from `asaman build --release`.
+  /// That command stamps every sdist file with the release date, and gives the wheel a fixed
+  /// default timestamp (rounded to an even second by ZIP).
   static Optional<Instant> findAsamanReleaseDate(
       long wheelEpochSeconds, SdistFileListing sdistListing) {
     return wheelEpochSeconds / 2 == BuildSettings.DEFAULT_EPOCH / 2

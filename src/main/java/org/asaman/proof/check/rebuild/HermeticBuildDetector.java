@@ -14,12 +14,13 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.HermeticRebuildSettings;
 
-/// Finds out whether a wheel is from `asaman build --release --hermetic`, and how it was built.
+/// Detects whether a wheel was built with `asaman build --release --hermetic`, which uses a pinned
+/// toolchain, and recovers the settings of that build.
 final class HermeticBuildDetector {
   private HermeticBuildDetector() {}
 
-  /// The part of a lock that is for a wheel. If the Python of its tag has no pins for it, that is
-  /// another which has some.
+  /// Selects the build lock whose pinned toolchain fits the wheel's Python and platform tags. Falls
+  /// back to the first lock if none fits.
   static BuildLock selectTargetLock(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(allowAnyPlatformTag ->
@@ -31,10 +32,12 @@ final class HermeticBuildDetector {
         .orElse(lock.first());
   }
 
-  /// The builds that may have made it, the likeliest first. They differ only in the repair. There
-  /// are none if the lock of its source is not hermetic, or not for this wheel.
+  /// Returns the hermetic build settings that may have produced the wheel, most likely first. The
+  /// candidates differ only in platform tag and symbol stripping. The list is empty if the lock
+  /// pins no toolchain for this wheel.
   ///
-  /// @param canonicalEpochSeconds of all files of the wheel, if it is canonical
+  /// @param canonicalEpochSeconds the timestamp of all files in the wheel, if asaman wrote the
+  ///   archive
   static List<HermeticRebuildSettings> findCandidateSettings(
       BuildLock lock,
       WheelName wheel,
@@ -48,7 +51,7 @@ final class HermeticBuildDetector {
     if (toolchain == null || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return List.of();
     }
-    // uv ignores a sign and zeros before a number.
+    // uv ignores a plus sign and leading zeros in an ABI tag, so `cp3+012` must match like `cp312`.
     String pythonVersion = toolchain.spec().python();
     String abiRegex =
         (PythonVersionName.of(pythonVersion).freeThreaded() ? "abi3t" : "abi3")
@@ -60,7 +63,8 @@ final class HermeticBuildDetector {
         .noneMatch(tag -> tag.abi().matches(abiRegex) && tag.platform().matches(platformRegex))) {
       return List.of();
     }
-    // ZIP has even seconds only, and the time of asaman is odd.
+    // ZIP rounds timestamps down to even seconds, so restore asaman's default timestamp, which is
+    // odd.
     long epoch =
         canonicalEpochSeconds
             .filter(zipEpochSeconds -> zipEpochSeconds + 1 != BuildSettings.DEFAULT_EPOCH)

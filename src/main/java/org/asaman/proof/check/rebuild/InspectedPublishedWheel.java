@@ -12,11 +12,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// A wheel that what is made is held against.
+/// A published wheel on disk, ready to be compared with rebuilt wheels.
 ///
-/// @param file the wheel under its own name
-/// @param validationProblem in what it does not agree with itself, such as RECORD with what is
-///   there
+/// @param validationProblem an inconsistency within the wheel, such as a `RECORD` that does not
+///   match the files
 record InspectedPublishedWheel(
     WheelName name,
     Path file,
@@ -24,7 +23,9 @@ record InspectedPublishedWheel(
     WheelArchiveProperties properties,
     Optional<Problem> validationProblem) {
 
-  /// @param directory is made, and holds the file
+  /// Copies a wheel out of the cache and reads its properties.
+  ///
+  /// @param directory the directory to create for the copy
   static InspectedPublishedWheel inspect(
       Digest digest, WheelName name, Path directory, DiskCacheStore cache) {
     try {
@@ -47,7 +48,7 @@ record InspectedPublishedWheel(
     }
   }
 
-  /// The problem of a wheel under its own name, not that of a file of the store.
+  /// Rewrites a problem so that its message shows the wheel's file name instead of a cache path.
   private static Problem withWheelName(Problem problem, WheelName name) {
     return switch (problem) {
       case Problem.BadArchive(String _, String member, String message) ->

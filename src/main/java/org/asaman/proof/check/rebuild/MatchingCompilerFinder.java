@@ -29,25 +29,29 @@ import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.recipe.RebuildCompilerSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
-/// proven.
+/// Rebuilds a wheel with compilers similar to the publisher's, until the rebuilt machine code is
+/// equivalent to the published code or no candidates remain.
 record MatchingCompilerFinder(
     PublishedToRebuiltWheelComparer comparer,
     PublishedWheelRebuilder wheelRebuilder,
     RecipeBuilder recipeBuilder,
     RustCrateCutoffDateSelector crateCutoffs,
     ProgressListener listener) {
-  /// Builds as a recipe says.
+  /// A callback that builds a wheel with the tools and settings of a [RebuildRecipe].
   interface RecipeBuilder {
     PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
         throws InterruptedException;
   }
 
-  /// @param remark says how far the proof came
+  /// The result of rebuilding a wheel with one compiler configuration.
+  ///
+  /// @param remark a note for the report on how much of the machine code matched
   record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
 
-  /// Gives the proven rebuild. Without a proof it gives the nearest try if only that one passes, or
-  /// else `baseline` with what that try found.
+  /// Tries candidate compilers until one reproduces the published machine code. If none does,
+  /// returns the better of the closest attempt and `baseline`, marked as not proven.
+  ///
+  /// @param baseline the comparison with the initial rebuild, made before this search
   CompilerAttempt search(RebuildRecipe recipe, RebuildComparisonResult baseline)
       throws InterruptedException {
     PublisherCompilerGuesser compilerGuesser =
@@ -56,7 +60,8 @@ record MatchingCompilerFinder(
       return markUnproven(
           recipe, baseline, MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE, false);
     }
-    // An image that could not build the wheel has been replaced by a toolchain already.
+    // Use the container image's compiler, unless it already failed and the recipe switched to a
+    // downloaded toolchain.
     boolean usesImageCompiler = recipe.root().isPresent() && recipe.compilation().isEmpty();
 
     List<CompilerAttempt> attempts = new ArrayList<>();
@@ -122,7 +127,8 @@ record MatchingCompilerFinder(
                         RebuildCompilerSettings.CompilerAdjustment.SYSTEM_LIBRARIES)
                     : settings)
             .toList();
-    // maturin's action gives Cargo a target, and setuptools-rust does not.
+    // Try an explicit Cargo target first only for maturin: its GitHub Action passes one, and
+    // setuptools-rust does not.
     return recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"))
         ? candidateSettings
         : candidateSettings.reversed();
@@ -150,7 +156,8 @@ record MatchingCompilerFinder(
     }
   }
 
-  /// Whether no other try can do better.
+  /// Returns true if another compiler cannot give a better result: each binary either matches
+  /// already, or involves an external library that was not rebuilt.
   private static boolean cannotBeImproved(CompilerAttempt attempt) {
     return machineCodeReports(attempt.comparison())
         .allMatch(report -> report.cause().isEmpty() || !report.libraries().isEmpty());
@@ -206,7 +213,8 @@ record MatchingCompilerFinder(
         comparer.cache().verifiedPath(attempt.comparison().rebuiltWheel().digest()));
   }
 
-  /// Whether a rebuilt module names the files of a published one in another order.
+  /// Returns true if a rebuilt binary and a published binary list the same source files in a
+  /// different order.
   private boolean hasDifferentLinkOrder(
       PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
     return inspectRebuiltWheel(attempt).linkOrders().stream()
@@ -217,7 +225,8 @@ record MatchingCompilerFinder(
                         && Set.copyOf(rebuiltOrder).equals(Set.copyOf(publishedOrder))));
   }
 
-  /// The same for a wheel that a given recipe already built with its toolchain.
+  /// Compares the machine code of an existing rebuild with the published wheel, without trying
+  /// other compilers.
   CompilerAttempt checkExistingRebuild(RebuildRecipe recipe, RebuildComparisonResult comparison) {
     return selectFinalResult(recipe, comparison, compare(recipe, comparison.rebuiltWheel()), false);
   }
@@ -248,13 +257,15 @@ record MatchingCompilerFinder(
       CompilerAttempt closestAttempt,
       boolean isTransient) {
     List<VerificationFinding> closestFindings = closestAttempt.comparison().findings();
-    // The image's auditwheel may have bundled the very same libraries.
+    // The whole wheel can pass if auditwheel in the container image bundled the same libraries as
+    // the publisher.
     if ((baseline.matchLevel() == WheelMatchLevel.DIFFERS
             && VerificationFinding.isProvenExceptBundledLibraries(closestFindings))
         || closestAttempt.comparison().matchLevel().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
       return closestAttempt;
     }
-    // Imports and strings of another compiler can make the ordinary rebuild differ.
+    // Prefer the closest attempt if its result is better. The baseline may differ only because its
+    // compiler emits other imports and strings.
     if (closestAttempt.comparison().matchLevel().compareTo(baseline.matchLevel()) < 0) {
       return markUnproven(
           closestAttempt.recipe(),
@@ -309,7 +320,8 @@ record MatchingCompilerFinder(
         .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
   }
 
-  /// The project's own code then compiles only with this machine's copy of that library.
+  /// Returns true if the published wheel may contain a third-party native library. The project's
+  /// code then needs this machine's copy of that library to compile.
   private static boolean mayBundleLibrary(RebuildComparisonResult baseline) {
     return baseline.findings().stream()
         .map(VerificationFinding::type)

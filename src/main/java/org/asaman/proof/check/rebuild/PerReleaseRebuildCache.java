@@ -7,7 +7,8 @@ import java.util.Map;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
 
-/// The builds of one release so far, which its other wheels may match too.
+/// Caches the rebuilds and sdist listings of one release, for reuse when verifying the release's
+/// other wheels.
 public final class PerReleaseRebuildCache {
   final List<RebuildRecipeWithResult> rebuilds = new ArrayList<>();
   final Map<Digest, SdistFileListing> sdistListings = new HashMap<>();

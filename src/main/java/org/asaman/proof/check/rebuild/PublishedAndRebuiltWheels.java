@@ -26,7 +26,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A published wheel, its rebuild, and their source distribution.
+/// A published wheel and its rebuild, opened for file-by-file comparison, along with the hashes of
+/// their sdist's files.
 final class PublishedAndRebuiltWheels {
 
   final WheelFileTree published;
@@ -36,7 +37,8 @@ final class PublishedAndRebuiltWheels {
   private final Release release;
   private final List<String> distInfoDirectories;
 
-  /// Where each file gets installed. One whose place is not clear has no entry.
+  /// Maps each wheel member to the path where it gets installed. Omits members whose destination
+  /// depends on the installer or platform.
   private final Map<String, String> installPathsByMember = new HashMap<>();
 
   PublishedAndRebuiltWheels(
@@ -79,7 +81,8 @@ final class PublishedAndRebuiltWheels {
     return DeclaredMachineCodeRule.isInBundledLibraryDirectory(release, directory);
   }
 
-  /// The rule that makes a difference a note.
+  /// Returns the rule, if any, under which a file's difference between the published and rebuilt
+  /// wheels is harmless.
   Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String member) {
     return Optional.ofNullable(installPathsByMember.get(member))
         .flatMap(path -> HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path));
@@ -98,7 +101,8 @@ final class PublishedAndRebuiltWheels {
             fileTrees, installPathsByMember.getOrDefault(member, ""));
   }
 
-  /// The path within the package's own `.dist-info`; empty for any other file.
+  /// Returns the path relative to the wheel's `.dist-info` directory, or an empty string for a file
+  /// outside that directory.
   String pathInDistInfo(String path) {
     return distInfoDirectories.contains(ArchiveMemberPaths.topLevelDirectory(path))
         ? path.substring(path.indexOf('/') + 1)
@@ -115,16 +119,17 @@ final class PublishedAndRebuiltWheels {
     return published.isSymlink(path) != rebuilt.isSymlink(path);
   }
 
-  /// What the published machine code has and the rebuilt one does not explain.
+  /// Describes the features of a published binary, such as imported functions, that the rebuilt
+  /// binary does not account for.
   List<String> findUnexplainedCapabilities(String path) {
     return RebuiltMachineCodeRules.findUnexplainedSymbolsAndStrings(
         fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
 
-  /// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as
-  /// they are.
+  /// Compares the instructions and data of the binary that a finding refers to, and returns the
+  /// finding updated with the result. Findings about other files are returned unchanged.
   ///
-  /// @param bundledLibraries the bundled libraries that are findings of their own
+  /// @param bundledLibraries the bundled shared libraries that are reported separately
   VerificationFinding compareMachineCode(
       VerificationFinding finding, List<String> bundledLibraries) {
     String path = finding.path();

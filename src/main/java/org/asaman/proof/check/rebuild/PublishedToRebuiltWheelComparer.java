@@ -20,27 +20,28 @@ import org.asaman.proof.rules.ArchiveMemberFindingFactory;
 import org.asaman.proof.same.WheelEquivalenceCheck;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Holds wheels that were made against a hosted one.
+/// Compares rebuilt wheels with one published wheel.
 record PublishedToRebuiltWheelComparer(
     DiskCacheStore cache,
     InspectedPublishedWheel publishedWheel,
     SdistPathsByHash sdist,
     Supplier<StaticallyAnalyzedProject> source) {
-  /// More files than these are not named by a grade.
+  /// A rebuild with more changed files than this is ranked as [RebuildSimilarityLevel#DIFFERENT].
   private static final int MAX_FILES_FOR_NEAR_MATCH = 3;
 
-  /// The same for another wheel of the release.
+  /// Returns a comparer for another published wheel of the same release.
   PublishedToRebuiltWheelComparer withPublishedWheel(InspectedPublishedWheel wheel) {
     return new PublishedToRebuiltWheelComparer(cache, wheel, sdist, source);
   }
 
-  /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
-  /// it holds, and never the same.
+  /// Compares a rebuilt wheel with the published wheel. Wheels with different file names never
+  /// count as identical, because their tags may target different interpreters.
   RebuildComparisonResult compare(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
     return compare(rebuiltWheel, false);
   }
 
-  /// The same, with a proof of its machine code where one succeeds.
+  /// Compares a rebuilt wheel with the published wheel, and also checks whether differing binaries
+  /// have equivalent machine code.
   RebuildComparisonResult compareIncludingMachineCode(
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
     return compare(rebuiltWheel, true);
@@ -74,7 +75,8 @@ record PublishedToRebuiltWheelComparer(
       PublishedAndRebuiltWheels wheels,
       boolean checksMachineCode)
       throws IOException {
-    // A hermetic release has the normalized name, whatever its backend called the wheel.
+    // Hermetic releases are published under the normalized file name, which may differ from the
+    // name that the backend chose.
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
         WheelName.tryParse(buildOutput.fileName())
             .map(name -> name.normalized().fileName())
@@ -92,7 +94,8 @@ record PublishedToRebuiltWheelComparer(
         isSameExceptTimestamps
             ? publishedWheel.properties()
             : WheelArchiveProperties.read(rebuiltFile);
-    // Equal bytes excuse no clash: the wheel chooses its recipe, and that may sort the members.
+    // Even for identical wheels, report members that install to the same path. Member order decides
+    // which one wins, and the rebuild may have sorted its members to match the published wheel.
     List<VerificationFinding> findings =
         isIdentical
             ? ArchiveMemberFindingFactory.findInstallPathCollisions(wheels.published)

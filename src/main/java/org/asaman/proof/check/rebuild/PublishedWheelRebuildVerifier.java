@@ -28,11 +28,12 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// Rebuilds published wheels: it fetches the files, has a [RebuildRecipeFinder] find the nearest
-/// build, and ends with a [ClosestRebuildVerifier].
+/// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
 ///
-/// @param maxAttempts how many recipes are tried for one wheel; with none it is only looked for
-/// @param checksMachineCode whether to prove machine code with the publisher's compiler
+/// @param maxAttempts the number of build configurations to try per wheel; 0 only looks the wheel
+///   up on the index
+/// @param checksMachineCode whether to also verify machine code, using the publisher's compiler
+///   version
 public record PublishedWheelRebuildVerifier(
     DiskCacheStore cache,
     PublishedDistributionFetcher fetcher,
@@ -41,14 +42,14 @@ public record PublishedWheelRebuildVerifier(
     boolean checksMachineCode,
     ProgressListener listener) {
 
-  /// Says of a wheel only what the index knows.
+  /// Returns a verifier that only looks wheels up on the index, and never rebuilds them.
   public PublishedWheelRebuildVerifier withoutBuilds() {
     return new PublishedWheelRebuildVerifier(cache, fetcher, interpreters, 0, false, listener);
   }
 
-  /// Rebuilds one wheel and compares it.
+  /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
   ///
-  /// @param unexplainedPaths the files that the comparison without a build could not explain
+  /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
   public WheelVerificationResult reproduce(
       WheelToVerify wheelToVerify,
       PerReleaseRebuildCache releaseCache,
@@ -57,7 +58,8 @@ public record PublishedWheelRebuildVerifier(
     return reproduce(wheelToVerify, releaseCache, unexplainedPaths, Optional.empty());
   }
 
-  /// The same with a commit in the place of the sdist. No recipe can name that.
+  /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel. The
+  /// result has no [RebuildRecipe], because a recipe can only refer to an sdist.
   public WheelVerificationResult reproduce(WheelToVerify wheelToVerify, SourcePackage commit)
       throws InterruptedException {
     WheelVerificationResult result =
@@ -198,8 +200,8 @@ public record PublishedWheelRebuildVerifier(
         source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
   }
 
-  /// Reports the wheel as not compared if its build tools need an older Python, and other tools may
-  /// have caused the difference.
+  /// Changes a `differs` result to "not compared" if the original build tools need an older Python
+  /// than is installed, and using newer tools may have caused the difference.
   private static WheelVerificationResult accountForOlderPython(
       RebuildResultCollector resultCollector,
       RebuildRecipeWithResult closestRebuild,

@@ -23,10 +23,10 @@ import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.rules.RebuiltMachineCodeRules;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Chooses the toolchains and options that come nearest to what a wheel's modules say of their
-/// build.
+/// Guesses the compilers and options that a wheel's publisher used, from the traces left in the
+/// wheel's ELF binaries.
 record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modules) {
-  /// The first GCC of the manylinux images that have glibc 2.28.
+  /// The oldest GCC version that the `manylinux_2_28` images shipped.
   private static final Version MIN_GCC_IN_MANYLINUX_2_28 = Version.parse("11");
 
   private static final int MAX_LIST_ENTRIES = 50;
@@ -53,7 +53,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     }
   }
 
-  /// The likeliest first; none if the modules name no compiler.
+  /// Returns the available toolchains that best match the publisher's, most likely first. Returns
+  /// an empty list if the wheel's binaries name no compiler.
   List<ToolchainSpec> guessToolchains(
       Function<ToolchainSpec.Component, List<Version>> availableVersions) {
     Optional<Version> gcc = findFirstValue(ElfCompilerInfo::gccVersion).map(Version::parse);
@@ -71,7 +72,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     if (rust.isEmpty() && clang.isEmpty()) {
       return compilers;
     }
-    // GCC then only brings libraries, so one version of it is enough.
+    // With Rust or Clang, GCC only supplies runtime libraries, so one GCC version is enough.
     ToolchainSpec spec = compilers.isEmpty() ? base : compilers.getFirst();
     for (var componentVersion :
         Map.of(ToolchainSpec.Component.RUST, rust, ToolchainSpec.Component.CLANG, clang)
@@ -90,8 +91,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return List.of(spec);
   }
 
-  /// The version itself, or its neighbours: a distribution's GCC 14.2.1 lies between 14.2.0 and
-  /// 14.3.0.
+  /// Returns `targetVersion` if available, or else its closest neighbours, preferring the same
+  /// major version. For example, GCC 14.2.1 gives 14.2.0 and 14.3.0.
   static List<Version> findClosestVersions(Version targetVersion, List<Version> availableVersions) {
     if (availableVersions.contains(targetVersion)) {
       return List.of(targetVersion);
@@ -113,7 +114,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return version.toString().replaceFirst("\\..*", "");
   }
 
-  /// Tags name the oldest glibc that the code runs on, so the compiler says more about the image.
+  /// Guesses the glibc version of the publisher's build image. Relies mainly on the GCC version,
+  /// because a wheel tag only gives the oldest glibc that the wheel runs on.
   private String guessGlibcVersion(Optional<Version> gcc) {
     if (wheelName.tags().stream()
         .anyMatch(tag -> tag.platform().matches("manylinux_2_(3[4-9]|4\\d)_.*"))) {
@@ -124,8 +126,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         : "2.28";
   }
 
-  /// The ways to use a toolchain, the likeliest first. A module does not say whether Cargo had an
-  /// explicit target.
+  /// Returns the compiler settings to try with a toolchain, most likely first. Rust is tried with
+  /// and without Cargo's `--target`, because a binary does not reveal which was used.
   List<RebuildCompilerSettings> guessSettingsForToolchain(
       PinnedToolchain toolchain, String pythonMinor) {
     return Stream.of(toolchain.spec().hasRust(), false)
@@ -161,7 +163,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// The ways to use the compilers of an image. Only debug information names the source's folder.
+  /// Returns the compiler settings to try with a container image's own compilers. Tries common
+  /// build directories, unless debug information reveals the publisher's directory.
   List<RebuildCompilerSettings> guessSettingsForImage() {
     List<List<RebuildCompilerSettings.CompilerAdjustment>> adjustmentChoices =
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
@@ -189,7 +192,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// The family of the manylinux images that has the modules' GCC.
+  /// Guesses the manylinux image that built the wheel, such as `manylinux2014`, from the GCC
+  /// version in the wheel's binaries.
   Optional<String> guessManylinuxImage() {
     return findFirstValue(ElfCompilerInfo::gccVersion)
         .filter(_ -> anyModuleHas(ElfCompilerInfo.BuildMarker.RED_HAT))
@@ -203,14 +207,15 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
             });
   }
 
-  /// Says so if the modules name a Rust that is no release.
+  /// Returns a note for the report if the publisher used a nightly or beta Rust compiler, which
+  /// asaman cannot install.
   Optional<String> describeUnstableRust() {
     return findFirstValue(ElfCompilerInfo::unstableRustVersion)
         .map(version ->
             "its publisher used Rust " + version + ", and conda-forge has only stable releases");
   }
 
-  /// The crates that the modules name, as `NAME-VERSION`.
+  /// Returns the Rust crates that the wheel's binaries mention, such as `serde-1.0.200`.
   List<String> crateVersions() {
     return modules.stream()
         .flatMap(module -> module.crateVersions().stream())
@@ -227,8 +232,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// For each module of several files, their order among its symbols. That is often the order in
-  /// which they were linked, but some linkers name files with rarely run code first.
+  /// Returns the source file names of each multi-file binary, in symbol table order. This is
+  /// usually the link order, although some linkers list files with cold code first.
   List<List<String>> linkOrders() {
     return modules.stream()
         .map(ElfCompilerInfo::sourceFileStems)
@@ -238,8 +243,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// The allowed options that all modules share. The project's build adds those of single modules
-  /// again.
+  /// Guesses the compiler options that the publisher used for all binaries, keeping only
+  /// allowlisted options. The project's own build adds any per-module options.
   List<String> guessCompilerOptions(String pythonMinor) {
     List<List<String>> recordedOptions =
         modules.stream()
@@ -258,7 +263,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         new ArrayList<>(recordedOptions.isEmpty() ? defaultOptions : recordedOptions.getFirst());
     recordedOptions.forEach(options::retainAll);
     options.removeIf(option -> !GccOptionAllowlist.isAllowed(option));
-    // GCC does not record macros. Python's own options include NDEBUG.
+    // GCC does not record -D options, so infer -DNDEBUG if Python's default flags were used or the
+    // binaries have no assertions.
     if ((!recordedOptions.isEmpty() && options.contains(overflowOption))
         || !anyModuleHas(ElfCompilerInfo.BuildMarker.ASSERTIONS)) {
       options.add("-DNDEBUG");
@@ -272,7 +278,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return options;
   }
 
-  /// Those of the wheel's files that mypyc compiled. Their order decides the name of its library.
+  /// Returns the wheel's `.py` files that mypyc compiled, in the publisher's order. The order
+  /// determines the name of mypyc's shared library.
   List<String> findMypycSources(Set<String> paths) {
     Map<String, String> pathsByMangledName = new HashMap<>();
     paths.stream()
@@ -292,7 +299,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// The tools of a recipe with the publisher's Cython, if the recipe has another one.
+  /// Returns `name==version` requirements for the build tools, with Cython changed to the
+  /// publisher's version. Returns empty if no change is needed or that version is unknown.
   Optional<List<String>> pinPublisherCython(List<RebuildRecipe.BuildTool> tools) {
     return findFirstValue(ElfCompilerInfo::cythonVersion)
         .filter(cythonVersion ->

@@ -8,10 +8,11 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.PublisherBuildSettings.SourceFileAttributes;
 
-/// What the permission bits in a wheel say about the publisher's umask and source files.
+/// Guesses the publisher's umask and source file permissions from the permission bits in a wheel.
 record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdist) {
 
-  /// The umask under which most modules were written.
+  /// Returns the octal umask, such as `022`, that explains the permissions of most `.py` files in
+  /// the wheel.
   String guessUmask() {
     return wheel.zipSystem() == 0 ? "000" : umaskForMode(wheel.mostCommonModuleMode());
   }
@@ -25,8 +26,9 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
     };
   }
 
-  /// Whether copied files kept the write permissions of the sdist. Modules do not count: setuptools
-  /// gives them the umask.
+  /// Guesses whether the publisher's source files had the group and world write permissions
+  /// recorded in the sdist. Ignores `.py` files, because setuptools sets their permissions from the
+  /// umask.
   SourceFileAttributes guessSourcePermissions() {
     Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
     int votes = 0;
@@ -41,7 +43,8 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
         : SourceFileAttributes.FILTERED;
   }
 
-  /// The settings that could give the wheel's permissions. A umask that no file shows cannot.
+  /// Returns variants of `settings` with each umask and source permission choice that could explain
+  /// the wheel's file permissions.
   List<PublisherBuildSettings> listAlternativeSettings(PublisherBuildSettings settings) {
     boolean hasWritableFiles = !findGroupOrWorldWritableModes().isEmpty();
     return Stream.concat(
@@ -56,7 +59,8 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
         .toList();
   }
 
-  /// The permissions that unpacking may filter, by the SHA-256 of the file.
+  /// Returns the modes of the sdist's group- or world-writable files, keyed by SHA-256. Unpacking
+  /// an sdist may clear those write bits.
   private Map<String, Integer> findGroupOrWorldWritableModes() {
     Map<String, Integer> modes = new HashMap<>();
     for (SdistFileListing.Member file : sdist.files().values()) {

@@ -14,11 +14,11 @@ import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelMatchLevel;
 
-/// How near one wheel that was made comes to the hosted one.
+/// The result of comparing one rebuilt wheel with the published wheel.
 ///
-/// @param hasSameName whether it has the hosted one's name
-/// @param differsWithAnyTools whether the published wheel adds a file or changes one that the build
-///   only copies
+/// @param hasSameName whether both wheels have the same file name
+/// @param differsWithAnyTools whether the published wheel has a change that no build tool version
+///   could explain, such as an added file
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
@@ -38,8 +38,8 @@ record RebuildComparisonResult(
     return WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
   }
 
-  /// The findings as the search for a recipe weighs them. Modes and folders show among the
-  /// differences of the archive.
+  /// Returns the findings that are used to rank rebuild attempts. Omits findings about permissions
+  /// and directories, which already count as archive differences.
   static List<VerificationFinding> findingsForRanking(List<VerificationFinding> findings) {
     return findings.stream()
         .filter(finding -> !finding.type().isAboutArchiveStructure())
@@ -47,7 +47,7 @@ record RebuildComparisonResult(
         .toList();
   }
 
-  /// How many lines differ, for what is alike in all else.
+  /// Returns the total size of the diffs in lines, to break ties between equally close rebuilds.
   private int countDiffLines() {
     return findings.stream()
         .flatMap(finding -> finding.differences().stream())
@@ -55,8 +55,8 @@ record RebuildComparisonResult(
         .sum();
   }
 
-  /// Whether machine code differs, which no recipe can mend, and beside it nothing of the source or
-  /// the metadata but what repairing changes.
+  /// Returns true if machine code differs, and all other differences are harmless or typical of
+  /// `auditwheel repair`. Different Python build tools cannot fix such a mismatch.
   boolean differsOnlyInMachineCode() {
     return findings.stream()
             .map(VerificationFinding::category)
@@ -70,8 +70,8 @@ record RebuildComparisonResult(
                 });
   }
 
-  /// Whether the hosted wheel only has more files, of which the source has none and which no tool
-  /// generates.
+  /// Returns true if the wheels differ only by extra files in the published wheel that are neither
+  /// in the sdist nor typical build output.
   boolean differsOnlyByExtraFiles() {
     return findingsForRanking(findings).stream()
         .allMatch(finding ->
@@ -86,7 +86,8 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Whether the files differ only in the order or spelling of the same requirements.
+  /// Returns true if the wheels' contents differ only in the order or formatting of `Requires-Dist`
+  /// entries.
   boolean onlyListsRequirementsDifferently() {
     return findingsForRanking(findings).stream()
         .allMatch(finding ->
@@ -101,8 +102,10 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Whether another recipe cannot help: the wheels differ only in files that the source
-  /// distribution does not explain, and that no other tool or Python would write.
+  /// Returns true if further rebuild attempts are pointless: every differing file is in
+  /// `unexplainedPaths`, and is independent of the tool and Python versions.
+  ///
+  /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
   boolean confirmsUnexplainedFiles(Set<String> unexplainedPaths) {
     return hasSameName
         && differsWithAnyTools
@@ -119,8 +122,8 @@ record RebuildComparisonResult(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-  /// For a hermetic release, or a source that asks for no machine code: what only looks like a
-  /// rebuild must not pass.
+  /// Returns a copy in which machine code differences fail, instead of being attributed to a
+  /// different compiler. Used when the project pins its toolchain or declares no native code.
   RebuildComparisonResult rejectUnverifiedMachineCode() {
     return withFindings(
         findings.stream()

@@ -22,16 +22,19 @@ import org.asaman.proof.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.same.WheelEquivalenceCheck.InstallMismatch;
 import org.asaman.proof.same.WheelEquivalenceCheck.MismatchKind;
 
-/// Words what [WheelEquivalenceCheck] finds. Each mismatch makes the wheel differ, or is a note if
-/// a rule explains it. Only compiled machine code gets a result of its own.
+/// Turns the mismatches between a published wheel and its rebuild into findings for the report.
+/// Mismatches known to be harmless become notes, and machine code is classified separately.
 ///
-/// @param sourceRoots the folders of the sdist whose files a build installs
+/// @param sourceRoots the sdist directories from which the build copies files, such as `src/`
 record RebuildFindingFactory(
     PublishedAndRebuiltWheels wheels,
     WheelArchiveProperties publishedProperties,
     Set<String> sourceRoots,
     Set<InstallMismatch> mismatches) {
-  /// Every difference, the worst first. `details` only describe them, and may be cut short.
+  /// Returns a finding for every difference between the published and rebuilt wheels, most severe
+  /// first.
+  ///
+  /// @param details the diffs that describe the differences; may be truncated
   static List<VerificationFinding> createFindings(
       PublishedAndRebuiltWheels wheels,
       WheelArchiveProperties publishedProperties,
@@ -79,8 +82,9 @@ record RebuildFindingFactory(
     return FindingExcerptLoader.attachExcerptsFromArchive(findings, wheels.published);
   }
 
-  /// auditwheel changes the mode of compiled modules, and may leave its folder for libraries empty.
-  /// Both belong to the result for that machine code.
+  /// Creates findings for differing executable bits and empty directories. If machine code already
+  /// has a finding, skips the side effects of auditwheel: changed library permissions and an empty
+  /// `.libs` directory.
   private List<VerificationFinding> createModeAndDirectoryFindings(
       List<VerificationFinding> contentFindings) {
     Set<String> nativeLibraries =
@@ -150,7 +154,8 @@ record RebuildFindingFactory(
             explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asNote() : finding);
   }
 
-  /// Names a difference that the comparison allows.
+  /// Returns the finding type for a file that differs only in form, such as a `METADATA` file with
+  /// reordered fields.
   private FindingType classifyEquivalentDifference(String path) {
     return switch (wheels.pathInDistInfo(path)) {
       case "" -> FindingType.ARCHIVE;
@@ -200,7 +205,8 @@ record RebuildFindingFactory(
     return hasOnlyRemovedLines ? FindingType.MISSING_CONTENT : FindingType.CHANGED_FILE;
   }
 
-  /// The same content elsewhere in the sdist proves nothing: it may be a test's data.
+  /// Returns true if the sdist has the published file's content at the corresponding source path.
+  /// The same content elsewhere does not count, because it could be test data.
   private boolean isInSdist(String path) {
     return wheels
         .sdist

@@ -16,13 +16,15 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// The interpreters that wheels can be made again with, each with what builds for it.
+/// Selects which installed Python interpreter to rebuild a wheel with.
 public final class RebuildInterpreterSelector {
   private final SortedMap<Version, PublishedWheelRebuilder> rebuildersByVersion = new TreeMap<>();
   private final String preferredVersion;
 
-  /// @param rebuilders one for each interpreter, the preferred one first; of one minor version the
-  ///   first counts
+  /// Creates a selector over the installed interpreters.
+  ///
+  /// @param rebuilders one per interpreter, in order of preference; only the first for each minor
+  ///   Python version is used
   public RebuildInterpreterSelector(List<PublishedWheelRebuilder> rebuilders) {
     rebuilders.forEach(rebuilder ->
         rebuildersByVersion.putIfAbsent(
@@ -38,8 +40,8 @@ public final class RebuildInterpreterSelector {
     return findRebuilder(preferredVersion).orElseThrow();
   }
 
-  /// Refuses a wheel with machine code that nothing here can build: for another system, or for a
-  /// version of Python that is not here.
+  /// Throws if a native wheel cannot be rebuilt on this machine, because the wheel targets another
+  /// platform or a Python version that is not installed.
   void requireCompatibleInterpreter(WheelName wheel) {
     if (wheel.tags().stream().anyMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"))) {
       return;
@@ -76,9 +78,11 @@ public final class RebuildInterpreterSelector {
     return new AsamanException(new Problem.BadInterpreter(subject, message, hints));
   }
 
-  /// All minor versions that may have built something at a moment, the likeliest first: the
-  /// preferred one if it was released by then, then those of that time from the newest down, then
-  /// newer ones. A wheel for one Python was built by it.
+  /// Returns the installed Python versions that may have built the wheel, most likely first.
+  ///
+  /// A version-specific tag such as `cp312-cp312` selects that version. Otherwise, versions
+  /// released before `buildTime` come first, starting with the preferred version and then the
+  /// newest.
   List<String> rankPythonVersions(
       Instant buildTime, Optional<String> requiresPython, WheelName wheel) {
     List<String> rankedVersions = rankPythonVersions(buildTime, requiresPython);
@@ -118,7 +122,8 @@ public final class RebuildInterpreterSelector {
     return candidates;
   }
 
-  /// The Python of a moment, if all that are here are newer.
+  /// Returns the Python version that was current at `buildTime`, if all installed interpreters are
+  /// newer than that version.
   Optional<String> findMissingOlderVersion(Instant buildTime) {
     return Optional.of(PythonReleaseDates.newestVersionAt(buildTime))
         .filter(minorVersion ->

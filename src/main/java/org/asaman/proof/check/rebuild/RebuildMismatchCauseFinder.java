@@ -10,7 +10,7 @@ import org.asaman.proof.model.FindingType;
 import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.proof.model.VerificationFinding;
 
-/// Names why a wheel that was made is not the hosted one.
+/// Determines the likely reasons why a rebuilt wheel differs from the published wheel.
 record RebuildMismatchCauseFinder(
     WheelArchiveProperties publishedProperties,
     WheelArchiveProperties rebuiltProperties,
@@ -21,7 +21,8 @@ record RebuildMismatchCauseFinder(
           "(^|/)_*(version|git_|scm_|build_info|release)[^/]*\\.(py|pyi|txt|json)$",
           Pattern.CASE_INSENSITIVE);
 
-  /// The causes of a grade, the most telling first.
+  /// Returns the likely causes of the differences between the published and rebuilt wheels, most
+  /// significant first.
   List<MismatchOrFailureCause> findCauses(
       RebuildSimilarityLevel similarity,
       List<VerificationFinding> findings,

@@ -36,10 +36,10 @@ import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.RebuildCompilerSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// Tries recipes, each nearer to the wheel than the one before, until the bytes are equal or the
-/// tries are spent.
+/// Searches for the recipe (Python version, build tools and settings) that best reproduces a
+/// published wheel.
 ///
-/// @param unexplainedPaths the files that the comparison without a build could not explain
+/// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
 record RebuildRecipeFinder(
     WheelRebuildContext context,
     RebuildResultCollector resultCollector,
@@ -49,10 +49,12 @@ record RebuildRecipeFinder(
     int maxAttempts,
     boolean checksMachineCode,
     ProgressListener listener) {
-  /// After so many tries that came no nearer none will.
+  /// The search gives up after this many consecutive builds that come no closer to the published
+  /// wheel.
   private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 12;
 
-  /// Builds as a given recipe says.
+  /// Builds once with the settings in the user's recipe file, and compares the result with the
+  /// published wheel.
   RebuildRecipeWithResult buildFromRecipe(WheelToVerify.ByRecipe request)
       throws InterruptedException {
     RebuildRecipe recipe = request.recipe();
@@ -96,15 +98,16 @@ record RebuildRecipeFinder(
             wheel.file(), wheel.file().resolveSibling("canonical"));
     NativeDependencyScanner sourceScanner =
         new NativeDependencyScanner(context.source(), context.comparer().cache());
-    // Of build tools, only the date and the constraints are taken. So the lock of a source can
-    // add no tool.
+    // For Python build tools, use only the lock's cutoff date and constraints, so that a lock
+    // inside the sdist cannot add a tool.
     Optional<BuildLock> lock =
         sourceScanner
             .readProjectLock()
             .map(projectLock -> HermeticBuildDetector.selectTargetLock(projectLock, wheel.name()));
     EstimatedWheelBuildDate date = estimateBuildDate(wheel, sdist, lock, canonicalTime);
     resultCollector.buildDate = Optional.of(date);
-    // The pins count whatever form the wheel has, as its uploader chooses that.
+    // Apply the pinned toolchain even if the wheel does not look like asaman's output, because the
+    // uploader controls the archive format.
     List<HermeticRebuildSettings> hermeticSettings =
         lock.map(targetLock ->
                 HermeticBuildDetector.findCandidateSettings(
@@ -180,7 +183,8 @@ record RebuildRecipeFinder(
         context.sdistListing());
   }
 
-  /// Returns the Python versions to try, and fails if none fits.
+  /// Returns the installed Python versions to try, most likely first. Throws if none can build the
+  /// wheel.
   private List<String> selectPythonVersions(
       InspectedPublishedWheel wheel, DistributionFile sdist, EstimatedWheelBuildDate date) {
     Optional<String> requiresPython = sdist.requiresPython();
@@ -197,8 +201,8 @@ record RebuildRecipeFinder(
     return pythonVersions;
   }
 
-  /// Tries the guesses. If the build fails and machine code is to be proven, starts again with the
-  /// publisher's compiler.
+  /// Searches for the closest rebuild using this machine's compiler. If the build fails and machine
+  /// code checks are on, searches again with the publisher's compiler version.
   private RebuildRecipeWithResult searchWithCompilerFallback(
       InspectedPublishedWheel wheel, RebuildRecipeGuesser guesser, List<String> pythonVersions)
       throws InterruptedException {
@@ -230,7 +234,8 @@ record RebuildRecipeFinder(
     }
   }
 
-  /// Tries the builds that the source's own pins allow, until one gives the wheel.
+  /// Builds with each candidate's pinned toolchain until a rebuild is identical to the published
+  /// wheel. Returns the closest rebuild.
   private RebuildRecipeWithResult searchHermeticBuilds(
       List<HermeticRebuildSettings> candidates, SourcePackage source, Instant toolCutoff)
       throws InterruptedException {
@@ -250,7 +255,7 @@ record RebuildRecipeFinder(
         if (attempts.isEmpty() || e.problem().isTransient()) {
           throw e;
         }
-        continue; // the wheel names a tag that its build cannot have
+        continue; // The build cannot satisfy this candidate's platform tag.
       }
       RebuildRecipe recipe =
           createRecipe(
@@ -272,7 +277,9 @@ record RebuildRecipeFinder(
             RebuildRecipeWithResult::comparison, RebuildComparisonResult.CLOSEST_FIRST));
   }
 
-  /// Each release of Cython writes other C. The source must allow the one that the module names.
+  /// Rebuilds with the publisher's Cython version, because each version generates different C code.
+  /// Returns `closestRebuild` if that version was already used, or if the project cannot be built
+  /// with it.
   private RebuildRecipeWithResult rebuildWithPublisherCython(RebuildRecipeWithResult closestRebuild)
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();
@@ -306,7 +313,8 @@ record RebuildRecipeFinder(
     }
   }
 
-  /// An earlier build of the same source that no further try would improve on.
+  /// Returns a cached rebuild of the same sdist, if it already matches the published wheel as
+  /// closely as a new search could.
   private Optional<RebuildRecipeWithResult> findReusableRebuild(List<String> pythonVersions) {
     return releaseCache.rebuilds.stream()
         .filter(cachedRebuild ->
@@ -334,9 +342,10 @@ record RebuildRecipeFinder(
         context.publishedFiles().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
   }
 
-  /// Tries guesses, from the likeliest on, always further from the one that came nearest.
+  /// Builds with guessed settings and returns the closest rebuild. Each time a rebuild comes closer
+  /// to the published wheel, new guesses are derived from the remaining differences.
   ///
-  /// @throws AsamanException with what was wrong with the first guess, if none gave a wheel
+  /// @throws AsamanException the initial build failure, if no guess produces a wheel
   private RebuildRecipeWithResult searchGuesses(
       RebuildRecipeGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
@@ -384,7 +393,7 @@ record RebuildRecipeFinder(
         }
       } catch (AsamanException e) {
         if (e.problem().isTransient()) {
-          throw e; // this may be the right recipe
+          throw e; // A transient error must not rule out a guess that may be correct.
         }
         if (bestRebuild.isEmpty() && failure.isEmpty() && !isMetadataStyleGuess) {
           failure = Optional.of(e);

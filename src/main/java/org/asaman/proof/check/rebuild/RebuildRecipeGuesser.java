@@ -27,17 +27,15 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.PublisherBuildSettings.FrontEnd;
 
-/// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
-/// the further ones from what differs when one was tried.
+/// Guesses the tools and settings that a published wheel was built with. The first guess comes from
+/// the wheel's metadata, and later guesses from how earlier rebuilds differed.
 ///
-/// @param buildDate when the wheel was uploaded, or what comes nearest to that
-/// @param releaseHasNativeWheels whether the release has wheels with machine code too
-/// @param pythonVersions the minor versions that may have built it, the likeliest first
-/// @param extensionFlags variables by which the build script is asked for extension modules
-/// @param mypycSources the modules that the wheel has compiled with mypyc
-/// @param hasAuditwheel whether wheels can be repaired where they are built
-/// @param canonicalEpochSeconds the time of its files, if asaman wrote the wheel
-/// @param newestSetuptoolsAt the newest setuptools of a moment
+/// @param pythonVersions the candidate Python versions, most likely first
+/// @param extensionFlags the environment variables that make the project build optional extension
+///   modules
+/// @param mypycSources the `.py` files that the publisher compiled with mypyc
+/// @param canonicalEpochSeconds the timestamp of all files in the wheel, if asaman wrote the
+///   archive
 record RebuildRecipeGuesser(
     WheelName wheelName,
     WheelArchiveProperties wheel,
@@ -52,18 +50,18 @@ record RebuildRecipeGuesser(
     Optional<Long> canonicalEpochSeconds,
     Function<Instant, Optional<Version>> newestSetuptoolsAt) {
 
-  /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
-  /// another way.
+  /// Versions of the `wheel` package that each format `METADATA` differently. They matter because
+  /// setuptools may prefer an installed `wheel` to its vendored copy.
   private static final List<String> OLD_WHEEL_PACKAGE_REQUIREMENTS =
       List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
 
-  /// What tools write where nobody tells them the time: 1980, 2016 and 2020-02-02.
+  /// The timestamps, in epoch seconds, that build backends use when `SOURCE_DATE_EPOCH` is unset:
+  /// 1980-01-01, 2016-01-01 and 2020-02-02.
   private static final Set<Long> BACKEND_DEFAULT_TIMESTAMPS =
       Set.of(315532800L, 1451606400L, 1580601600L);
 
-  /// How a hosted wheel may have been made: one point of the space that is searched.
-  ///
-  /// @param pythonVersion the minor version of the interpreter
+  /// One combination of Python version, build tools and settings that may have produced the
+  /// published wheel.
   record RecipeGuess(
       String pythonVersion,
       ToolSelection.Resolved tools,
@@ -90,7 +88,8 @@ record RebuildRecipeGuesser(
     }
   }
 
-  /// What the wheel itself says.
+  /// Returns the build settings suggested by the published wheel's own metadata, timestamps and
+  /// permissions.
   RecipeGuess initialGuess() {
     List<String> requirements =
         wheel
@@ -111,7 +110,8 @@ record RebuildRecipeGuesser(
                 .latestTimestamp()
                 .filter(time ->
                     wheel.timestamps().size() == 1 && !BACKEND_DEFAULT_TIMESTAMPS.contains(time))
-                // ZIP has even seconds only, and the time of asaman is odd.
+                // ZIP rounds timestamps down to even seconds, so restore asaman's default
+                // timestamp, which is odd.
                 .map(time -> time + 1 == BuildSettings.DEFAULT_EPOCH ? time + 1 : time),
             umaskGuesser.guessUmask(),
             umaskGuesser.guessSourcePermissions(),
@@ -124,8 +124,8 @@ record RebuildRecipeGuesser(
             Optional.empty()));
   }
 
-  /// The first guess with the tool that the style of METADATA points to. A style can mislead, so
-  /// this is left out where a wrong guess would cost a compilation.
+  /// Returns a guess that uses the setuptools or `wheel` version suggested by the formatting of
+  /// `METADATA`. Returns empty for native wheels, where a wrong guess would waste a compilation.
   Optional<RecipeGuess> guessFromMetadataStyle() {
     RecipeGuess baseGuess = initialGuess();
     List<String> requirements = baseGuess.tools().pins();
@@ -137,10 +137,11 @@ record RebuildRecipeGuesser(
                 List.of(requirements.getFirst(), style.toolRequirement)));
   }
 
-  /// Whether a rebuild has all that the choice of tools can give.
+  /// Returns true if other build tool versions cannot bring the rebuild closer to the published
+  /// wheel.
   boolean hasRightTools(RebuildComparisonResult comparison) {
-    // The named `wheel` writes the requirements. Debian's old setuptools sorts them first, and no
-    // index has that one.
+    // With an old setuptools, tolerate reordered requirements. Debian's patched setuptools sorted
+    // them, and that version is on no index.
     return comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) <= 0
         || (wheel
                 .metadataStyle()
@@ -149,7 +150,8 @@ record RebuildRecipeGuesser(
             && comparison.onlyListsRequirementsDifferently());
   }
 
-  /// The platform that the wheel was repaired for: the newest of those that it names.
+  /// Returns the platform tag to pass to `auditwheel repair`: the wheel's manylinux or musllinux
+  /// tag with the newest libc version.
   static Optional<String> findAuditwheelPlatform(WheelName name) {
     return name.tags().stream()
         .map(WheelTag::platform)
@@ -157,7 +159,8 @@ record RebuildRecipeGuesser(
         .max(Comparator.comparing(RebuildRecipeGuesser::parseLibcVersion));
   }
 
-  /// The version of the C library that a platform tag asks for.
+  /// Returns the libc version that a platform tag requires, such as 2.17 for
+  /// `manylinux2014_x86_64`.
   private static Version parseLibcVersion(String platform) {
     String numbers = platform.replaceFirst("^[a-z]+_?(\\d+(_\\d+)?).*", "$1");
     return Version.parse(
@@ -169,7 +172,8 @@ record RebuildRecipeGuesser(
         });
   }
 
-  /// A pure wheel beside others with machine code was built without it: compiling is in vain.
+  /// Returns true for the pure-Python fallback wheel of a setuptools release that also has native
+  /// wheels. Rebuilding such a wheel needs no compilation.
   private boolean isBuiltWithoutExtensions() {
     return releaseHasNativeWheels
         && usesSetuptools()
@@ -177,13 +181,13 @@ record RebuildRecipeGuesser(
         && wheelName.isForAnyPlatform();
   }
 
-  /// What may be meant if this one gave no wheel.
+  /// Returns the build settings to try next, after the build with `guess` failed.
   List<RecipeGuess> guessAfterFailure(RecipeGuess guess, Problem problem) {
     List<RecipeGuess> nextGuesses = new ArrayList<>();
     if (guess.publisherSettings().platform().isPresent()) {
       nextGuesses.add(guess.withSettings(guess.publisherSettings().withoutRepair()));
     }
-    // Tools that are older than the Python here may not run on it.
+    // Build tools released before this Python version may not run on it, so try newer tools.
     PythonReleaseDates.releaseDate(guess.pythonVersion())
         .filter(guess.tools().cutoff()::isBefore)
         .map(guess::withToolCutoff)
@@ -207,7 +211,8 @@ record RebuildRecipeGuesser(
     return nextGuesses;
   }
 
-  /// What the wheel names as its tools, and a guess does without.
+  /// Returns the build tool requirements that the published wheel's metadata implies, but that
+  /// `guess` omits.
   List<String> findOmittedTools(RecipeGuess guess) {
     Set<ProjectName> pinnedProjects = parseProjectNames(guess.tools().pins());
     return initialGuess().tools().pins().stream()
@@ -227,7 +232,8 @@ record RebuildRecipeGuesser(
         .map(guess::withPython);
   }
 
-  /// With the setuptools of an earlier day, and all else as it was.
+  /// Returns `guess` with setuptools pinned to the version that was newest `days` days before the
+  /// guess's cutoff date.
   private RecipeGuess withOlderSetuptools(RecipeGuess guess, int days) {
     List<String> requirements = new ArrayList<>(guess.tools().pins());
     requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
@@ -241,7 +247,8 @@ record RebuildRecipeGuesser(
     return guess.withToolCutoff(buildDate.instant().minus(Duration.ofDays(days)));
   }
 
-  /// What may be meant if this one came so near.
+  /// Returns the build settings to try next, based on how the wheel built with `guess` differs from
+  /// the published wheel.
   List<RecipeGuess> guessAfterComparison(RecipeGuess guess, RebuildComparisonResult comparison) {
     List<RecipeGuess> nextGuesses = new ArrayList<>();
     if (comparison.differsOnlyInMachineCode() && guess.publisherSettings().platform().isPresent()) {
@@ -254,11 +261,12 @@ record RebuildRecipeGuesser(
     }
     if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL
         || comparison.differsOnlyInMachineCode()) {
-      return nextGuesses; // each further try would compile it all again
+      return nextGuesses; // Further attempts would recompile everything for no gain.
     }
     PublisherBuildSettings publisherSettings = guess.publisherSettings();
     if (comparison.similarity() == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
-      // One time for all files may be the backend's own. Setuptools has none.
+      // A timestamp shared by all files may be the backend's default, so try without
+      // SOURCE_DATE_EPOCH. setuptools has no such default.
       if (publisherSettings.sourceDateEpoch().isPresent() && !usesSetuptools()) {
         nextGuesses.add(guess.withSettings(publisherSettings.withoutSourceDateEpoch()));
       }
@@ -294,7 +302,8 @@ record RebuildRecipeGuesser(
             .toList();
     if (publisherSettings.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
         && !installedFileFindings.isEmpty()) {
-      // The time often explains a changed file, but rarely an added or missing one.
+      // The real timestamp may be one second later, because ZIP rounds down. Try that first if a
+      // file changed; it rarely explains an added or missing file.
       boolean hasChangedFile =
           installedFileFindings.stream()
               .anyMatch(finding -> finding.existsInPublished() && finding.existsInReference());
@@ -330,14 +339,15 @@ record RebuildRecipeGuesser(
     return nextGuesses;
   }
 
-  /// With the extension modules that a build script makes only when it is asked to.
+  /// Returns `guess` with the given environment variables set, to make the project build its
+  /// optional extension modules.
   private RecipeGuess withExtensionFlags(RecipeGuess guess, List<String> flags) {
     List<String> requirements = new ArrayList<>(guess.tools().pins());
     requirements.addAll(PackagePins.impliedBuildTools(flags, source.name()));
     PublisherBuildSettings extensionSettings =
         guess.publisherSettings().withExtensions(true, flags);
-    // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
-    // not survive.
+    // Use `setup.py bdist_wheel` for mypyc. The PEP 517 hooks would run mypyc twice in one process,
+    // which crashes mypy's own setup.py.
     boolean needsBdistWheel =
         usesSetuptools() && flags.stream().anyMatch(flag -> flag.contains("MYPYC"));
     return guess
@@ -348,7 +358,8 @@ record RebuildRecipeGuesser(
                 : extensionSettings);
   }
 
-  /// Some projects change to setuptools and mypyc only when they publish.
+  /// Returns `guess` changed to compile with setuptools and mypyc, or empty if the wheel has no
+  /// mypyc modules. Some projects enable mypyc only in their release workflow.
   private Optional<RecipeGuess> withMypyc(RecipeGuess guess) {
     List<String> requirements = new ArrayList<>(guess.tools().pins());
     requirements.addAll(List.of("setuptools", "mypy"));
@@ -364,7 +375,8 @@ record RebuildRecipeGuesser(
     return source.buildSystem().backend().startsWith("setuptools");
   }
 
-  /// A wheel for Python 2 and 3 was asked for as such; one for a certain Python built by it.
+  /// Returns the `bdist_wheel` options needed to reproduce the published wheel's tags, such as
+  /// `--universal` for `py2.py3`.
   private Optional<List<String>> guessTagOptions(String rebuiltName) {
     Set<String> pythonTags =
         wheelName.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());

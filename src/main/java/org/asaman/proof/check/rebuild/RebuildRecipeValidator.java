@@ -18,8 +18,8 @@ import org.asaman.proof.recipe.HermeticRebuildSettings;
 import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
-/// chosen for that source.
+/// Validates an untrusted recipe file, which lists the tools and settings for a rebuild. A recipe
+/// may only use tools and settings that asaman itself could have chosen for the same sdist.
 record RebuildRecipeValidator(
     SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
   void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)

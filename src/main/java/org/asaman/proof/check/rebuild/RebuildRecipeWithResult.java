@@ -3,8 +3,10 @@ package org.asaman.proof.check.rebuild;
 import java.util.List;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// One recipe with what it gave.
+/// The tools and settings of one rebuild, and how the rebuilt wheel compares with the published
+/// wheel.
 ///
-/// @param omittedTools the tools that the wheel names, and that it was built without
+/// @param omittedTools the build tool versions that the published wheel names, but that the rebuild
+///   did not use
 record RebuildRecipeWithResult(
     RebuildRecipe recipe, RebuildComparisonResult comparison, List<String> omittedTools) {}

@@ -20,7 +20,8 @@ import org.asaman.proof.model.WheelVerificationResult;
 import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.recipe.RebuiltWheelInfo;
 
-/// How far the work on one wheel came. Its result says so, even if a step fails.
+/// Collects information while one wheel is being rebuilt, so that the verification result includes
+/// it even if a later step fails.
 final class RebuildResultCollector {
   final WheelToVerify wheelToVerify;
   final PublishedDistributionFetcher fetcher;
@@ -33,7 +34,8 @@ final class RebuildResultCollector {
   Optional<String> unstableRustNote = Optional.empty();
   Optional<String> suggestedImage = Optional.empty();
 
-  /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
+  /// The Python version to suggest installing, if the wheel's original build tools failed and all
+  /// installed interpreters are newer than the wheel.
   Optional<String> suggestedOlderPython = Optional.empty();
 
   RebuildResultCollector(WheelToVerify wheelToVerify, PublishedDistributionFetcher fetcher) {
@@ -47,7 +49,7 @@ final class RebuildResultCollector {
         : Optional.empty();
   }
 
-  /// What is said where there is nothing to compare.
+  /// Creates the verification result for a wheel that could not be rebuilt because of `problem`.
   WheelVerificationResult createFailureResult(Problem problem) {
     if (problem instanceof Problem.BadInterpreter
         && wheelToVerify instanceof WheelToVerify.ByRecipe) {
@@ -84,7 +86,7 @@ final class RebuildResultCollector {
     List<String> remarks = new ArrayList<>();
     if (wheelToVerify instanceof WheelToVerify.OnDisk file) {
       Optional<String> localSha256 = Optional.of(file.digest().hash());
-      // Whether it is the published one needs no source to be told.
+      // Even without a rebuild, the local file's hash can be compared with the hash on the index.
       try {
         Optional<String> publishedSha256 = fetcher.findExpectedSha256(file);
         if (!publishedSha256.equals(localSha256)) {
@@ -93,7 +95,7 @@ final class RebuildResultCollector {
           differs = differs || publishedSha256.isPresent();
         }
       } catch (AsamanException _) {
-        // The index does not answer, which is told.
+        // The index lookup failed, so report only the original failure.
       }
     }
     remarks.addAll(lines);

@@ -1,21 +1,22 @@
 package org.asaman.proof.check.rebuild;
 
-/// How near a rebuilt wheel comes to the published one, the nearest first. It ranks recipes, and
-/// decides no result.
+/// How closely a rebuilt wheel matches the published wheel, from best to worst. Used to rank
+/// rebuild attempts, not to decide whether a wheel passes.
 public enum RebuildSimilarityLevel {
-  /// The very bytes.
+  /// The rebuilt and published wheels are identical byte for byte.
   IDENTICAL,
-  /// The very bytes, once each member has the hosted one's time.
+  /// The rebuilt and published wheels are identical except for their ZIP timestamps.
   IDENTICAL_WITH_CLOCK,
-  /// Other bytes, but every member holds the same.
+  /// The archives differ, but every file has the same content in both wheels.
   SAME_CONTENT,
-  /// All that is installed is the same, but for what `.dist-info` tells of it; what it requires and
-  /// which commands it brings are the same too.
+  /// Only `.dist-info` metadata differs between the wheels. Dependencies and entry points are the
+  /// same.
   METADATA_ONLY,
-  /// A few files hold something else than what the sdist gives, and nothing is beside them.
+  /// Both wheels install the same paths, but a few files other than native libraries differ in
+  /// content.
   SOURCE_ONLY_DIFFERS_IN,
-  /// Something that is installed differs.
+  /// The wheels differ in installed files, dependencies or entry points.
   DIFFERENT,
-  /// The hosted wheel has members that the sdist cannot give.
+  /// The published wheel contains files that do not come from the sdist.
   NOT_FROM_SDIST
 }

@@ -18,16 +18,17 @@ import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.rules.FindingCollector;
 
-/// The wheel chooses its recipe. So one that no installer would use may only explain the form of
-/// the archive.
+/// Checks that a rebuild with non-default settings installs the same files as the default build
+/// that pip would run. The settings are inferred from the untrusted published wheel, so they should
+/// affect only the archive format.
 final class RebuildToDefaultBuildComparer {
   private RebuildToDefaultBuildComparer() {}
 
-  /// Builds with the declared backend too, and makes a note of each file that it installs
-  /// differently.
+  /// Builds the project with default settings, and returns a note for each installed file that
+  /// differs from `rebuild`.
   ///
-  /// @param existingFindings what the wheel has against its rebuild. Machine code that only looks
-  ///   like the rebuild need not equal this build
+  /// @param existingFindings the differences between the published wheel and `rebuild`; compiler
+  ///   differences listed there are not reported again
   static List<VerificationFinding> findDifferences(
       WheelRebuildContext context,
       RebuildRecipeWithResult rebuild,
@@ -76,7 +77,8 @@ final class RebuildToDefaultBuildComparer {
                       .noneMatch(existingFinding ->
                           existingFinding.type() == finding.type()
                               && existingFinding.path().equals(finding.path())))
-          // The source offers these modules as a choice, and they decide the wheel's layout.
+          // Ignore the presence of the project's optional extension modules, and the wheel tags
+          // that they change.
           .filter(finding ->
               !(optionalExtensions.contains(finding.path())
                       && finding.existsInPublished() != finding.existsInReference())

@@ -16,21 +16,23 @@ import org.asaman.proof.rules.FindingCollector;
 import org.asaman.proof.rules.RebuiltMachineCodeRules;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// The crates of a source without `Cargo.lock`: those that Cargo would have chosen around the
-/// upload. A module never chooses, or its publisher could bring in an old release of their own
-/// crate.
+/// Selects the cutoff date for resolving Rust crates when a project has no `Cargo.lock`. Versions
+/// are never taken from the published binary, because a publisher could then bring in an old
+/// release of their own crate.
 ///
-/// @param uploadTime as the user, the index or the lock states it; without one, crates are the
-///   newest
+/// @param uploadTime the wheel's upload time or the user's cutoff; empty to use the newest crates
 record RustCrateCutoffDateSelector(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
   private static final int MAX_REPORTED_CRATES = 5;
 
-  /// A crate may have had a release between the publisher's build and the upload.
+  /// Returns a cutoff one day before the upload, in case a crate was released between the
+  /// publisher's build and the upload.
   Optional<Instant> dayBeforeUpload() {
     return uploadTime.map(time -> time.minus(Duration.ofDays(1)));
   }
 
-  /// The published crates of which Cargo chose another version. Rust's own library names some too.
+  /// Returns the crates in the published binaries for which Cargo resolved a different version.
+  /// Ignores versions that the rebuilt binaries also contain, because Rust's standard library
+  /// brings its own crates.
   static List<String> findMismatchedCrates(
       List<String> publishedCrates, List<String> rebuiltCrates, List<String> resolvedCrates) {
     Set<String> resolvedNames =
@@ -49,7 +51,8 @@ record RustCrateCutoffDateSelector(CargoFilePaths cargoFiles, Optional<Instant> 
     return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
-  /// Makes a finding of each unproven module that names one of these crates.
+  /// Returns `comparison` with a crate version finding for each unverified binary that contains one
+  /// of `mismatchedCrates`.
   static RebuildComparisonResult flagMismatchedCrates(
       RebuildComparisonResult comparison,
       List<String> mismatchedCrates,

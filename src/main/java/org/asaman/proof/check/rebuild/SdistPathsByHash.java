@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.source.sdist.SdistFileListing;
 
-/// What the files of an sdist hold.
-///
-/// @param pathsBySha256 of the files that hold the same, by its SHA-256
+/// The paths of an sdist's files, indexed by the SHA-256 of their content.
 record SdistPathsByHash(Map<String, Set<String>> pathsBySha256) {
 
   static SdistPathsByHash of(SdistFileListing listing) {
@@ -20,13 +18,13 @@ record SdistPathsByHash(Map<String, Set<String>> pathsBySha256) {
                 groupingBy(file -> file.getValue().sha256(), mapping(Map.Entry::getKey, toSet()))));
   }
 
-  /// Whether some file holds that, wherever it is.
+  /// Returns true if any file in the sdist has the given hash.
   boolean containsHash(String sha256) {
     return pathsBySha256.containsKey(sha256);
   }
 
-  /// The folders of the sdist in which a file of that path holds that: what is installed as
-  /// `tool/core.py` may be `src/tool/core.py`, where `src/` is the folder.
+  /// Returns the sdist directories under which `path` exists with the given hash. For example,
+  /// returns `src/` for `tool/core.py` if `src/tool/core.py` matches.
   Set<String> findSourceRoots(String sha256, String path) {
     return pathsBySha256.getOrDefault(sha256, Set.of()).stream()
         .filter(file -> ("/" + file).endsWith("/" + path))

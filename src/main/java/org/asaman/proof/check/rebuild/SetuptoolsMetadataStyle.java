@@ -6,26 +6,30 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
-/// What the layout of METADATA says about the tool that WHEEL does not name. Old wheels name
-/// `wheel` but not setuptools, and newer ones name only setuptools.
+/// A formatting style of `METADATA` that reveals which version of setuptools or the `wheel` package
+/// wrote the file. The `WHEEL` file names only one of these two tools.
 enum SetuptoolsMetadataStyle {
-  /// A licence file without a `License-File` field, in the layout of [#PLACEHOLDERS].
+  /// The style of setuptools before 57: the wheel has a licence file, but `METADATA` has no
+  /// `License-File` field.
   NO_LICENSE_FIELD("setuptools<57"),
-  /// `UNKNOWN` for a missing field, or two empty lines after the description.
+  /// The style of setuptools before 62.2: `UNKNOWN` for missing fields, or two blank lines after
+  /// the description.
   PLACEHOLDERS("setuptools<62.2"),
-  /// `Requires-Dist: a (>=1)`
+  /// Version specifiers are in parentheses, as in `Requires-Dist: a (>=1)`.
   PARENTHESES("wheel==0.37.1"),
-  /// `Requires-Dist: a>=1`, where the `wheel` inside setuptools writes a space.
+  /// No space precedes a version specifier, as in `Requires-Dist: a>=1`. The `wheel` package
+  /// vendored in setuptools would write a space.
   COMPACT("wheel==0.44.0");
 
-  /// A requirement for a tool that writes this style.
+  /// The build requirement that reproduces this `METADATA` style, such as `setuptools<57`.
   final String toolRequirement;
 
   SetuptoolsMetadataStyle(String toolRequirement) {
     this.toolRequirement = toolRequirement;
   }
 
-  /// Empty if nothing points to other tools than the default ones.
+  /// Detects the formatting style of a `METADATA` file. Returns empty if the formatting suggests no
+  /// particular tool version.
   static Optional<SetuptoolsMetadataStyle> detect(
       BuildBackendNameAndVersion generator, String metadata, Set<String> paths) {
     PackageMetadataHeaders headers =

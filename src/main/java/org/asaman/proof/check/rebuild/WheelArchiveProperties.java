@@ -26,16 +26,13 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.FileContentClassifier;
 
-/// What a wheel holds, and what that tells of its making; read loosely, since a wheel need not
-/// agree with itself to be compared.
+/// A wheel's file hashes, and the archive details that reveal how the wheel was built. The wheel is
+/// not validated, so inconsistent wheels can be compared too.
 ///
-/// @param generator what wrote it, from the `Generator` of WHEEL
-/// @param timestamps of the members, in seconds since 1970, as if they were in UTC
-/// @param modesByPath the permission bits of each file, by path
-/// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
-/// @param sha256ByPath the SHA-256 of each, by path
-/// @param machineCodePaths the files that are ELF, whatever their names, and the libraries of other
-///   systems
+/// @param generator the build backend named in the `WHEEL` file
+/// @param timestamps the files' modification times in epoch seconds, read as UTC
+/// @param zipSystem the ZIP "version made by" system: 3 for Unix, 0 for FAT
+/// @param machineCodePaths all ELF files, and all files named like a shared library
 record WheelArchiveProperties(
     Optional<BuildBackendNameAndVersion> generator,
     Optional<SetuptoolsMetadataStyle> metadataStyle,
@@ -51,7 +48,7 @@ record WheelArchiveProperties(
   private static final Pattern LIBRARY_SUFFIX_PATTERN =
       Pattern.compile("\\.(so|pyd|dll|dylib)(\\.[0-9.]+)?$");
 
-  /// The SHA-256 of a file; empty if there is no such file.
+  /// Returns the SHA-256 of a file in the wheel, or an empty string if there is no such file.
   String sha256(String path) {
     return sha256ByPath.getOrDefault(path, "");
   }
@@ -99,7 +96,8 @@ record WheelArchiveProperties(
     return timestamps.isEmpty() ? Optional.empty() : Optional.of(timestamps.last());
   }
 
-  /// The permission bits that most modules have.
+  /// Returns the most common permission bits among the wheel's `.py` files, or 0644 if there are
+  /// none.
   int mostCommonModuleMode() {
     return modesByPath.entrySet().stream()
         .filter(file -> file.getKey().endsWith(".py"))
@@ -120,7 +118,8 @@ record WheelArchiveProperties(
     return !machineCodePaths.isEmpty();
   }
 
-  /// A file of `.dist-info`; empty if there is none.
+  /// Reads up to `maxBytes` of a `.dist-info` file as text. Returns an empty string if the file is
+  /// missing.
   private static String readDistInfoFile(ZipArchive archive, String name, int maxBytes)
       throws IOException {
     Optional<ZipMember> member = WheelMetadataReader.findDistInfoFile(archive, name);

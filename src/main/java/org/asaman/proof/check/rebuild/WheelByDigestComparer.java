@@ -14,11 +14,12 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.proof.project.StaticallyAnalyzedProject;
 
-/// Compares two wheels of the store as a rebuild is compared, for those who search no recipe.
+/// Compares two wheels that are already in the cache, without running a build.
 public final class WheelByDigestComparer {
   private WheelByDigestComparer() {}
 
-  /// All that they install differently: findings, notes and machine code.
+  /// Returns the differences between the files that two wheels install. Ignores differences that
+  /// affect only how the archive is packed.
   public static List<VerificationFinding> compare(
       WheelName name,
       Digest publishedDigest,
@@ -38,7 +39,8 @@ public final class WheelByDigestComparer {
     }
   }
 
-  /// The versions of the backend that a wheel says it was written by.
+  /// Returns requirements for the build backend version that a wheel's `WHEEL` file names, such as
+  /// `hatchling==1.25.0`.
   public static List<String> readBackendRequirements(Path wheel, PyprojectBuildSystem buildSystem) {
     return WheelArchiveProperties.read(wheel)
         .generator()

@@ -9,7 +9,7 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.recipe.RebuildCompilerSettings;
 
-/// What is known of a wheel before it is built.
+/// The inputs shared by all attempts to rebuild one published wheel.
 record WheelRebuildContext(
     PublishedDistributionFetcher.WheelAndSdist publishedFiles,
     SourcePackage source,

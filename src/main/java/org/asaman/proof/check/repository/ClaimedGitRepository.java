@@ -15,9 +15,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// A repository, and who says that a release comes from it.
+/// A Git repository that a release is claimed to come from, and the source of that claim, such as
+/// the package metadata.
 ///
-/// @param attestedCommit the one that an attestation names
+/// @param attestedCommit the commit that the release's attestation names, if any
 record ClaimedGitRepository(
     GitRemote remote, RepositoryUrlSource claimedBy, Optional<String> attestedCommit) {
   ClaimedGitRepository(GitRemote remote, RepositoryUrlSource claimedBy) {
@@ -26,7 +27,8 @@ record ClaimedGitRepository(
 
   private static final Pattern URL_PATTERN = Pattern.compile("https?://[\\w./~-]{1,200}(?<!\\.)");
 
-  /// Labels of links, the most telling first. Funding links often lead to another project.
+  /// Patterns for `Project-URL` labels, ordered by how likely the URL is to be the repository.
+  /// Funding links are excluded, because they often lead to another project.
   private static final List<Pattern> URL_LABEL_PATTERNS =
       Stream.of(
               "(github|gitlab|git)?(sources?(code)?|repo(sitory)?|code)?",
@@ -35,7 +37,8 @@ record ClaimedGitRepository(
           .map(Pattern::compile)
           .toList();
 
-  /// That of the attestation, then that of the metadata, as far as they are on known hosts.
+  /// Returns the repositories that a release's attestation and metadata name, in that order. Skips
+  /// repositories on hosts that are not allowed.
   static List<ClaimedGitRepository> findClaims(
       Optional<PublisherAttestation> attestation,
       List<String> metadataUrls,
@@ -61,8 +64,8 @@ record ClaimedGitRepository(
     return List.copyOf(claims.values());
   }
 
-  /// The URL fields, the likeliest repository first. A release's own description is no source: it
-  /// links to anything.
+  /// Returns the URLs in the metadata fields, with the most likely repository URL first. Ignores
+  /// the description, which may link to unrelated projects.
   static List<String> listProjectUrls(PackageMetadataHeaders metadata) {
     return URL_LABEL_PATTERNS.stream()
         .flatMap(label -> findUrlsWithLabel(metadata, label))
@@ -70,7 +73,8 @@ record ClaimedGitRepository(
         .toList();
   }
 
-  /// The repository that a description links to, if it is the only one with the project's name.
+  /// Returns the repository URL in a package description whose name matches the project's name.
+  /// Returns empty unless exactly one repository matches.
   static Optional<String> findInDescription(
       String description, ProjectName project, GitHostAllowlist allowedHosts) {
     List<String> matchingUrls =
@@ -88,7 +92,8 @@ record ClaimedGitRepository(
         .filter(firstUrl -> matchingUrls.stream().allMatch(firstUrl::equalsIgnoreCase));
   }
 
-  /// The link that is labelled as the source, whatever its host.
+  /// Returns the first `Project-URL` with a label such as `Source` or `Repository`, even if its
+  /// host is not allowed.
   static Optional<String> findSourceUrl(PackageMetadataHeaders metadata) {
     return findUrlsWithLabel(metadata, URL_LABEL_PATTERNS.getFirst()).findFirst();
   }

@@ -16,7 +16,8 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Finds the folders of a commit whose settings declare a release's name.
+/// Finds the directories in a Git commit whose build configuration, such as `pyproject.toml`,
+/// declares a release's project name.
 final class CommitProjectFolderFinder {
 
   private static final int MAX_DIRECTORIES = 500;
@@ -30,7 +31,8 @@ final class CommitProjectFolderFinder {
     this.releaseFiles = releaseFiles;
   }
 
-  /// Tests and samples count only if there is no other. Empty if code computes the name.
+  /// Returns the directories whose build configuration declares the project's name; a name computed
+  /// by code is not found. Test and example directories are returned only if nothing else matches.
   List<String> findProjectDirectories(GitCommitTree tree) {
     return directoriesByCommit.computeIfAbsent(tree.commit(), _ -> search(tree));
   }
@@ -69,7 +71,8 @@ final class CommitProjectFolderFinder {
                 CommitFileTree.ofSelectedFiles(
                     tree, directory, StaticallyAnalyzedProject.PROJECT_FILE_NAMES, releaseFiles))
             .toList();
-    // What the release has byte for byte costs no request.
+    // First try the configuration files that the release contains unchanged, because reading them
+    // needs no download.
     List<String> matchingDirectories =
         findMatchingDirectories(
             projects.stream()
@@ -108,7 +111,7 @@ final class CommitProjectFolderFinder {
       if (e.problem().isTransient()) {
         throw e;
       }
-      return false; // such as a template for other projects
+      return false; // The configuration is invalid, as in a project template.
     }
   }
 }

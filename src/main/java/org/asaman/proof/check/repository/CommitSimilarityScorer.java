@@ -21,12 +21,17 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Measures how much of a release a commit has, by ids alone. It only chooses what is compared.
+/// Scores how closely a Git commit matches a release's files, using only paths and Git object IDs.
+/// The score selects the commit to compare in full, and proves nothing by itself.
 final class CommitSimilarityScorer {
-  /// A file gets one point for its path, and these with equal content.
+  /// The score for a file with the same path and content in the commit and the release. A matching
+  /// path alone scores 1.
   private static final int IDENTICAL_FILE_POINTS = 3;
 
-  /// @param extraEntryCount how many entries only the commit has, in the folders of the release
+  /// The similarity of a commit to a release. More points are better, and fewer extra entries break
+  /// a tie.
+  ///
+  /// @param extraEntryCount the number of files and subdirectories that only the commit has
   record Score(int points, int extraEntryCount) {
     static final Score NONE = new Score(0, 0);
     static final Comparator<Score> BEST_FIRST =
@@ -37,7 +42,8 @@ final class CommitSimilarityScorer {
     }
   }
 
-  /// A folder of the release. Commits share most trees, so it remembers its score for each.
+  /// A directory in the release. Caches its score against each Git tree, because commits share most
+  /// of their trees.
   private static final class ReleaseDirectory {
     final Map<String, List<String>> blobIdsByName = new HashMap<>();
     final Map<String, ReleaseDirectory> subdirectories = new HashMap<>();
@@ -51,7 +57,10 @@ final class CommitSimilarityScorer {
   private final ReleaseDirectory releaseRoot = new ReleaseDirectory();
   private int fileCount;
 
-  /// @param sampleObjectId any id of the repository
+  /// Indexes the release's files by path and Git blob ID.
+  ///
+  /// @param sampleObjectId any object ID from the repository, to tell whether it uses SHA-1 or
+  ///   SHA-256
   CommitSimilarityScorer(
       CachedGitClone gitClone,
       Release release,
@@ -83,7 +92,7 @@ final class CommitSimilarityScorer {
     });
   }
 
-  /// The folder of the commit that best corresponds to the top of the release.
+  /// Returns the directory in the commit that best matches the root of the release archive.
   String findReleaseRoot(GitCommit commit) {
     List<String> projectDirectories =
         projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty()));
@@ -119,8 +128,9 @@ final class CommitSimilarityScorer {
     return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
-  /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
-  /// or a licence is in any repository. A `setup.py` may compute any name.
+  /// Returns true if the commit may contain the project: it declares the project's name, has one of
+  /// the release's `.py` paths, or has a `setup.py` (which could compute any name). Generic files
+  /// such as a README do not count.
   boolean hasProject(GitCommit commit) {
     GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
     String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
@@ -132,7 +142,9 @@ final class CommitSimilarityScorer {
             .anyMatch(path -> path.endsWith(".py") && tree.findEntry(directory + path).isPresent());
   }
 
-  /// A release starts in its project's folder, or above it if it has that folder too.
+  /// Returns true if `rootPath` in the repository could be the root of the release archive. The
+  /// root must be in a project directory, or above one whose `Cargo.toml` the release includes. Any
+  /// root is plausible if no project directory is known.
   private boolean isPlausibleReleaseRoot(List<String> projectDirectories, String rootPath) {
     String rootPrefix = ArchiveMemberPaths.toDirectoryPath(rootPath);
     return projectDirectories.isEmpty()
@@ -145,8 +157,9 @@ final class CommitSimilarityScorer {
                             directory.substring(rootPrefix.length()) + "Cargo.toml")));
   }
 
-  /// The folder that declares the release's name. Without one, the nearest at or above a place that
-  /// describes a project, or else the place.
+  /// Returns the directory in the commit that declares the project's name. Falls back to the
+  /// nearest directory at or above `rootPath` that has a build configuration, and then to
+  /// `rootPath`.
   String findProjectDirectory(GitCommit commit, String rootPath) {
     Optional<String> declaringDirectory =
         projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty())).stream()

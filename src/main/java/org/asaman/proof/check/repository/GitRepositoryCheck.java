@@ -36,16 +36,19 @@ import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Finds the repository and the commit of a release, and has its files compared with them.
+/// Finds the Git repository and commit that a release comes from, and compares the release's files
+/// with that commit.
 ///
-/// Threads may share it. It remembers no outcome: branches and tags can change at any time.
+/// This class is thread-safe. Results are not cached, because branches and tags can change at any
+/// time.
 public final class GitRepositoryCheck {
   private final PackageIndexClient index;
   private final GitRepositoryConfig config;
   private final GitCloneCache cloneCache;
   private final ProgressListener listener;
 
-  /// One of the ways of [ReleaseToCommitComparer]: with or without a build.
+  /// A strategy for comparing a release's files with a commit, either with or without building the
+  /// commit.
   public interface FileComparison {
     ReleaseToCommitComparer.ComparisonResult compare(
         Release release,
@@ -68,9 +71,14 @@ public final class GitRepositoryCheck {
     }
   }
 
-  /// @param lacksProject whether an attested repository was read, and holds nothing of the project
+  /// The result of checking a release against one repository that it claims to come from.
+  ///
+  /// @param lacksProject true if an attestation names the repository, but the repository does not
+  ///   contain the project
   private record ClaimCheckResult(GitRepositoryCheckResult result, boolean lacksProject) {}
 
+  /// Creates a check that keeps its Git clones in `cache`.
+  ///
   /// @throws MachineSetupException if git is not installed
   public GitRepositoryCheck(
       DiskCacheStore cache,
@@ -89,10 +97,11 @@ public final class GitRepositoryCheck {
     this.cloneCache = new GitCloneCache(cache, environment, new GitHostAllowlist(config.hosts()));
   }
 
-  /// Checks one release. What keeps it from comparing becomes an obstacle of the outcome.
+  /// Compares a release with its Git repository. Problems such as an unreachable repository are
+  /// reported in the result.
   ///
-  /// @param file the release's sdist, or a wheel if it has none
-  /// @param archive the content of that file
+  /// @param file the index entry of the release's sdist, or of a wheel if there is no sdist
+  /// @param archive the downloaded copy of `file`
   public GitRepositoryCheckResult check(
       Release release, DistributionFile file, Path archive, FileComparison comparison)
       throws InterruptedException {
@@ -134,7 +143,8 @@ public final class GitRepositoryCheck {
     return result;
   }
 
-  /// Whoever uploads an sdist by hand must not escape the attestation of the release's wheels.
+  /// Returns a file of the release that has an attestation, defaulting to `file`. This stops an
+  /// uploader from bypassing the wheels' attestation by uploading an sdist without one.
   private DistributionFile findAttestedFile(Release release, DistributionFile file) {
     if (file.provenance().isPresent() || PackageIndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
@@ -148,9 +158,10 @@ public final class GitRepositoryCheck {
         .orElse(file);
   }
 
-  /// The index checks an attestation, while the uploader types the metadata.
+  /// Checks a release against the repository that its attestation or metadata names. The
+  /// attestation takes precedence, because the index verifies attestations but not metadata.
   ///
-  /// @param onAttestationIgnored hears why the attestation does not decide
+  /// @param onAttestationIgnored receives the reason if the attestation cannot be used
   private GitRepositoryCheckResult checkClaimedRepositories(
       CheckRequest request,
       Optional<PublisherAttestation> attestation,
@@ -188,7 +199,7 @@ public final class GitRepositoryCheck {
                   + claims.getLast().remote()
                   + "; if you trust that one, add it to [tool.asaman.verify.repositories]");
     }
-    // Some projects publish from a second repository, which holds only the workflow.
+    // Some projects publish from a separate repository that holds only the CI workflow.
     onAttestationIgnored.accept(claims.getFirst().remote() + " does not hold the project");
     return checkRepository(claims.getLast(), request).result();
   }
@@ -228,7 +239,8 @@ public final class GitRepositoryCheck {
       new MovedGitTagDetector(cloneCache.store(), claim.remote(), request.release())
           .check(refs, taggedCommit)
           .ifPresent(obstacles::add);
-      // A workflow may build another commit than the one that started it.
+      // The attested commit may not match: a CI workflow can build a different commit from the one
+      // that triggered it.
       Optional<ComparedCommit> attestedMatch =
           compareWithAttestedCommit(claim, request, commitFinder, taggedCommit);
       bestMatch = attestedMatch.filter(ComparedCommit::matchesRelease);
@@ -294,7 +306,8 @@ public final class GitRepositoryCheck {
         request.uploadTime());
   }
 
-  /// Compares with the commit that the attestation names, unless that is the tagged commit.
+  /// Compares the release with the commit that its attestation names. Returns empty if that commit
+  /// is not found, or is the tagged commit, which is compared separately.
   private static Optional<ComparedCommit> compareWithAttestedCommit(
       ClaimedGitRepository claim,
       CheckRequest request,
@@ -311,7 +324,8 @@ public final class GitRepositoryCheck {
             .flatMap(commitFinder::findAttestedCommit));
   }
 
-  /// Says how the chosen commit relates to the attestation and to the release's tag.
+  /// Returns notes for the report on whether the chosen commit is the one that the release's
+  /// attestation and tag point to.
   private static List<String> describeChosenCommit(
       ClaimedGitRepository claim,
       SourceRevision source,
@@ -358,7 +372,8 @@ public final class GitRepositoryCheck {
         Optional.empty());
   }
 
-  /// Compares with two more commits at most, since a comparison may need a build.
+  /// Finds the commit that best matches the release, starting with the tagged commit. Compares at
+  /// most two commits, because each comparison may need a build.
   private static Optional<ComparedCommit> findBestMatch(
       CheckRequest request,
       ReleaseCommitFinder commitFinder,

@@ -12,10 +12,13 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
 
-/// Remembers where a release's tag first pointed. A move fails every later run, so that a retry
-/// cannot hide it.
+/// Detects a release tag that has moved since asaman first saw it. The original commit stays in the
+/// cache, so running the check again cannot hide the move.
 record MovedGitTagDetector(DiskCacheStore cache, GitRemote remote, Release release) {
-  /// @param taggedCommit the release's tag today
+  /// Reports a problem if the release's tag was moved or deleted. The first call for a release only
+  /// records the tag's commit.
+  ///
+  /// @param taggedCommit the commit that the release's tag points to now
   Optional<RepositoryProblem> check(
       GitRefs refs, Optional<ReleaseCommitFinder.CandidateCommit> taggedCommit) {
     Digest cacheKey = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);

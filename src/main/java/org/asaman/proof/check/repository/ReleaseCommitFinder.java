@@ -20,23 +20,29 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.check.repository.CommitSimilarityScorer.Score;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher.TagPrefixKind;
 
-/// Finds the commits that a release may come from, and a branch that holds them.
+/// Finds the Git commits that a release may have been built from, and the branches that contain
+/// those commits.
 record ReleaseCommitFinder(
     CachedGitClone gitClone,
     GitRefs refs,
     ReleaseGitTagMatcher tagMatcher,
     CommitSimilarityScorer scorer,
     Optional<Instant> uploadTime) {
-  /// How many commits before the upload are searched: first on the main branch, then on all.
+  /// The number of commits to search on the main branches, going back from the release's upload
+  /// time.
   private static final int MAX_COMMITS_ON_MAIN = 100;
 
   static final int MAX_COMMITS_ON_ALL_BRANCHES = 2000;
 
-  /// Some maintainers upload first, and commit afterwards.
+  /// How long after a release's upload a commit may still be its source. Some maintainers upload
+  /// first and commit afterwards.
   private static final Duration LATE_COMMIT_TOLERANCE = Duration.ofDays(2);
 
-  /// @param releaseRoot the folder that corresponds to the top of the release
-  /// @param branch holds the commit, or another one with the same tree
+  /// A commit that a release may have been built from.
+  ///
+  /// @param branch a branch that contains this commit, or a commit with identical files
+  /// @param releaseRoot the directory in the commit that corresponds to the root of the release
+  ///   archive
   record CandidateCommit(
       GitCommit commit,
       Optional<String> tag,
@@ -58,7 +64,8 @@ record ReleaseCommitFinder(
   }
 
   GitCommitTree openTree(CandidateCommit candidate) {
-    // Another project's tag says nothing of this one's version.
+    // Drop a tag that belongs to another project in the repository, because it does not give this
+    // project's version.
     return gitClone.openTree(
         candidate.commit(),
         candidate
@@ -74,7 +81,8 @@ record ReleaseCommitFinder(
     return scorer.findProjectDirectory(candidate.commit(), candidate.releaseRoot());
   }
 
-  /// Of the tags with the release's version, the one that has most of its files.
+  /// Returns the commit tagged with the release's version. If several tags have that version, picks
+  /// the commit that best matches the release's files.
   Optional<CandidateCommit> findTaggedCommit() {
     List<Ref> matchingTags = tagMatcher.findMatchingTags(refs.tags());
     if (matchingTags.isEmpty()) {
@@ -90,7 +98,8 @@ record ReleaseCommitFinder(
               createCandidate(commit, Optional.of(tag.name()), scorer.findReleaseRoot(commit)))
           .ifPresent(candidates::add);
     }
-    // A second tag must not take the place of the one that people read.
+    // Prefer tags that clearly belong to this project, so that an obscure second tag cannot replace
+    // the tag that people review.
     if (candidates.stream().anyMatch(this::hasProjectSpecificTag)) {
       candidates.removeIf(candidate -> !hasProjectSpecificTag(candidate));
     }
@@ -99,7 +108,8 @@ record ReleaseCommitFinder(
         .map(best -> best.withBranch(findBranchOfTag(best)));
   }
 
-  /// That the user's shallow clone shows no branch says nothing against the release.
+  /// Returns a branch that contains the tagged commit. Throws if none does and the user's clone is
+  /// shallow, because missing history is no evidence against the release.
   private Optional<Ref> findBranchOfTag(CandidateCommit taggedCommit) {
     Optional<Ref> branch = findBranchContaining(taggedCommit.commit());
     if (branch.isEmpty() && gitClone.remote().fromUser() && gitClone.isShallow(refs.branches())) {
@@ -112,8 +122,8 @@ record ReleaseCommitFinder(
     return branch;
   }
 
-  /// The commit that an attestation names. A host also serves the commits of forks, so only a
-  /// branch's history is searched.
+  /// Looks up the commit that an attestation names. Searches only the repository's branches,
+  /// because Git hosts also serve commits from forks by ID.
   Optional<CandidateCommit> findAttestedCommit(String commitId) {
     return searchHistory(commit -> commit.id().equals(commitId))
         .map(commitAndBranch ->
@@ -124,7 +134,8 @@ record ReleaseCommitFinder(
                 .withBranch(Optional.of(commitAndBranch.getValue())));
   }
 
-  /// Whether neither these commits nor the main branches have the project.
+  /// Returns true if neither the candidate commits nor the tips of the main branches contain the
+  /// project.
   boolean lacksProject(List<CandidateCommit> candidates) {
     gitClone.fetchHistory(refs.mainBranches());
     return Stream.concat(
@@ -134,7 +145,8 @@ record ReleaseCommitFinder(
         .noneMatch(scorer::hasProject);
   }
 
-  /// Whether the tag cannot be that of another project in the repository.
+  /// Returns true if the candidate's tag clearly belongs to this project, rather than to another
+  /// project in the same repository.
   private boolean hasProjectSpecificTag(CandidateCommit candidate) {
     return candidate
         .tag()
@@ -159,7 +171,8 @@ record ReleaseCommitFinder(
                 .map(Map.Entry::getValue));
   }
 
-  /// The newest such commit of the main branches, or else of any, with its branch.
+  /// Returns the newest commit that satisfies the predicate, with its branch. Searches the main
+  /// branches first, then all branches.
   private Optional<Map.Entry<GitCommit, Ref>> searchHistory(Predicate<GitCommit> predicate) {
     LinkedHashMap<GitCommit, Ref> matches = new LinkedHashMap<>();
     for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
@@ -178,21 +191,22 @@ record ReleaseCommitFinder(
     return Optional.ofNullable(matches.firstEntry());
   }
 
-  /// The closest of the main branch's last commits before the upload.
+  /// Returns the commit most similar to the release, among the main branches' last commits around
+  /// the upload time.
   Optional<CandidateCommit> findClosestOnMainBranches() {
     return findClosest(refs.mainBranches(), MAX_COMMITS_ON_MAIN).map(this::clampToPreviousRelease);
   }
 
-  /// The closest of many commits on all branches.
+  /// Returns the commit most similar to the release, searching up to [#MAX_COMMITS_ON_ALL_BRANCHES]
+  /// commits on all branches.
   Optional<CandidateCommit> findClosestOnAllBranches() {
     return findClosest(refs.branches(), MAX_COMMITS_ON_ALL_BRANCHES)
         .map(this::clampToPreviousRelease);
   }
 
-  /// A commit of the main branch to try when a tag does not explain the release.
-  ///
-  /// A commit from before the project's own tag does not count: it could lack a fix that the tag
-  /// has.
+  /// Returns a main-branch commit to try when the tagged commit does not match the release.
+  /// Ancestors of the project's tag are excluded, because they could lack a fix that the tag
+  /// includes.
   Optional<CandidateCommit> findAlternativeToTag(CandidateCommit taggedCommit) {
     int minPoints = taggedCommit.score().points() + (taggedCommit.branch().isPresent() ? 1 : 0);
     return findClosestOnMainBranches()
@@ -238,8 +252,8 @@ record ReleaseCommitFinder(
                     .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
   }
 
-  /// A commit from before the previous release could lack its fixes, so that release's commit takes
-  /// its place.
+  /// Replaces a candidate that predates the previous release with that release's commit. Otherwise,
+  /// a release that silently reverts fixes could pass by matching an old commit.
   private CandidateCommit clampToPreviousRelease(CandidateCommit candidate) {
     Optional<Ref> previousReleaseTag =
         tagMatcher.findPreviousReleaseTag(refs.tags(), findProjectDirectory(candidate).isEmpty());

@@ -13,9 +13,10 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// Recognises the tags that may stand for a release, such as `v1.2`, `rel_1_2_0` or `pool-1.2`.
+/// Recognises the Git tags that may mark a release, such as `v1.2`, `rel_1_2_0` or `mypackage-1.2`.
 record ReleaseGitTagMatcher(Release release) {
-  /// In a monorepo, hundreds of projects can have a tag with the same version.
+  /// Limits the tags to examine, because hundreds of projects in a monorepo can have a tag with the
+  /// same version.
   private static final int MAX_MATCHING_TAGS = 6;
 
   private static final Pattern VERSION_START_PATTERN = Pattern.compile("(?<!\\d)(?<!\\d\\.)\\d");
@@ -23,7 +24,8 @@ record ReleaseGitTagMatcher(Release release) {
       Pattern.compile(
           "(?<![a-z])(v|r|ver|version|rel|releases?|tags?|python|py)(?![a-z])|[^a-z0-9]");
 
-  /// What stands before the version, the best first.
+  /// How the text before the version in a Git tag relates to the project's name, from the strongest
+  /// match to the weakest.
   enum TagPrefixKind {
     PROJECT,
     NONE,
@@ -39,9 +41,10 @@ record ReleaseGitTagMatcher(Release release) {
         .toList();
   }
 
-  /// The project's tag with the highest version below the release's.
+  /// Returns the project's tag with the highest version below this release's version.
   ///
-  /// @param isRootProject whether the project is at the top, so that a tag needs no name
+  /// @param isRootProject whether the project is at the repository root, so that tags without a
+  ///   project name count
   Optional<Ref> findPreviousReleaseTag(List<Ref> tags, boolean isRootProject) {
     NavigableMap<Version, Ref> tagsByVersion = new TreeMap<>();
     String projectName = normalizePrefix(release.name().value());
@@ -59,12 +62,14 @@ record ReleaseGitTagMatcher(Release release) {
         .map(Map.Entry::getValue);
   }
 
-  /// Empty for a name that can look like another one, such as with an invisible character.
+  /// Returns the tag if it has at most 200 visible ASCII characters, or else an empty string. This
+  /// excludes lookalike tags, such as ones with invisible characters.
   private static String printableAsciiOrEmpty(String tag) {
     return tag.matches("[!-~]{1,200}") ? tag : "";
   }
 
-  /// Empty if the tag does not have the release's version.
+  /// Classifies the text before the version in a tag, such as `mypackage-` in `mypackage-1.2`.
+  /// Returns empty if the tag does not name the release's version.
   Optional<TagPrefixKind> classifyPrefix(String tag) {
     Matcher versionStart = VERSION_START_PATTERN.matcher(printableAsciiOrEmpty(tag));
     boolean isFirstNumber = true;
@@ -82,7 +87,8 @@ record ReleaseGitTagMatcher(Release release) {
         if (prefix.endsWith(projectName)) {
           return Optional.of(TagPrefixKind.PROJECT);
         }
-        // In rel_1_2_3, "2_3" is no version of its own.
+        // After an unrelated prefix, the version must start at the first number, so that rel_1_2_3
+        // does not match version 2.3.
         return projectName.contains(prefix)
             ? Optional.of(TagPrefixKind.PART_OF_NAME)
             : isFirstNumber ? Optional.of(TagPrefixKind.OTHER) : Optional.empty();

@@ -36,18 +36,22 @@ import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Checks that a project's earlier releases name the same repository.
+/// Detects a release that names a different Git repository than earlier releases did, which can
+/// indicate an account takeover.
 ///
-/// A takeover often brings several releases. So it asks the release before, and also the last one
-/// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
-/// before.
+/// An attacker may publish several releases, so this checks both the previous release and one at
+/// least 30 days older. If none is that old, the first release is used; without upload dates, the
+/// fifth previous one.
 record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache cloneCache) {
   private static final Duration TRUSTED_RELEASE_AGE = Duration.ofDays(30);
   private static final int UNDATED_LOOKBACK_RELEASES = 5;
   private static final int MAX_SEARCHED_RELEASES = 10;
   private static final int MAX_METADATA_BYTES = 8 << 20;
 
-  /// @param branch holds the release's commit in the claimed repository
+  /// Reports a problem if earlier releases name a different repository, or none at all. A renamed
+  /// or mirrored repository only produces a note.
+  ///
+  /// @param branch the branch of `claimedRemote` that contains the release's commit
   Optional<RepositoryProblem> check(
       Release release,
       Optional<Instant> uploadTime,
@@ -91,7 +95,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       }
       GitRemote oldRemote = earlierRemotes.getLast();
       String message = version + " names " + oldRemote;
-      // A host forwards the old name of a repository. A fork cannot change the original's branches.
+      // Tell a rename from a fork: after a rename, the old URL redirects and shows the same branch.
+      // A fork's owner cannot change the original's branches.
       try {
         if (branch
             .filter(ref -> haveSameBranch(cloneCache, oldRemote, claimedRemote, ref))
@@ -116,7 +121,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     return unconfirmedObstacle;
   }
 
-  /// Whether two addresses have the same branch. It may have advanced since this run listed them.
+  /// Returns true if the branch points to the same commit in both remotes. Allows for commits
+  /// pushed since `branch` was read.
   static boolean haveSameBranch(
       GitCloneCache cloneCache, GitRemote oldRemote, GitRemote claimedRemote, Ref branch) {
     try (CachedGitClone oldClone = cloneCache.open(oldRemote);
@@ -135,8 +141,9 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     }
   }
 
-  /// For a release that names no repository: the last one that an earlier release names. That
-  /// release must be 30 days older, so that one takeover cannot bring both.
+  /// Returns the repository most recently named by an earlier release, as a fallback for a release
+  /// that names none. Only releases at least 30 days older count, so that one account takeover is
+  /// unlikely to cover both.
   Optional<ClaimedGitRepository> findRepositoryOfEarlierRelease(
       Release release, Optional<Instant> uploadTime) {
     Instant trustCutoff =
@@ -163,10 +170,11 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     return Optional.empty();
   }
 
-  /// One file of each earlier release.
+  /// Returns one distribution file for each earlier release of the project, newest first.
   private List<DistributionFile> listEarlierReleases(
       Release release, Optional<Instant> uploadTime) {
-    // A file that was added on a later day does not speak for its release.
+    // Prefer files from a release's first upload day, because later additions are less trustworthy.
+    // Then prefer the cheapest download.
     Comparator<DistributionFile> preferenceOrder =
         Comparator.comparing((DistributionFile file) ->
                 file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
@@ -211,7 +219,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
         .toList();
   }
 
-  /// The URL fields alone. If they name no repository, that of the description counts as one.
+  /// Returns the URL fields of a distribution's metadata, using a cache. If the fields name no
+  /// repository, a repository link from the description is added as `Home-page`.
   private PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
     Optional<Digest> cacheKey =
         file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));

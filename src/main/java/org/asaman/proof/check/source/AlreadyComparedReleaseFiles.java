@@ -6,11 +6,11 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.project.PredictedWheelContents;
 import org.asaman.proof.tree.ArchiveMemberPaths;
 
-/// What the screen said of a release's files. A build mostly copies files, so their differences
-/// show again between the wheels.
+/// The differences already found between a release's files and its Git commit. Builds mostly copy
+/// files, so this avoids reporting the same differences again when the built wheels are compared.
 ///
-/// @param reportedFiles those that are findings or notes already
-/// @param acceptedFiles those that it lets pass, by name and content
+/// @param reportedFiles the files that already have a finding or note
+/// @param acceptedFiles the files found to be harmless, identified by file name and content
 public record AlreadyComparedReleaseFiles(
     Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
   static FindingFingerprint toFileNameKey(FindingFingerprint file) {
@@ -18,8 +18,8 @@ public record AlreadyComparedReleaseFiles(
         ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
   }
 
-  /// Whether the wheels differ just as the file's source and the commit do, and that has its
-  /// finding.
+  /// Returns true if a difference between wheels only repeats a difference already reported between
+  /// the release and its Git commit.
   boolean isAlreadyReported(
       VerificationFinding wheelFinding, PredictedWheelContents predictedContents) {
     return wheelFinding

@@ -30,9 +30,11 @@ import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Builds the commit in the sandbox, and clears the leftovers that the build gives too.
+/// Builds a Git commit in the sandbox, and clears the findings for release files that the build
+/// reproduces.
 ///
-/// The release decides only two inputs of the build: its version, and the version of Cython.
+/// The untrusted release controls only two build inputs: the project version and the Cython
+/// version.
 record BuildGeneratedFileVerifier(
     Release release,
     ReleaseFilesWithGitBlobIds releaseFiles,
@@ -114,8 +116,8 @@ record BuildGeneratedFileVerifier(
         .map(version -> "cython==" + version);
   }
 
-  /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
-  /// commit's.
+  /// Returns the configuration for building a commit. Keeps the user's build tools and environment
+  /// variables, but drops patches and extra sources, which are not part of the commit.
   static PackageBuildConfig createBuildConfig(
       ProjectConfig config, Release release, String projectDirectory) {
     PackageBuildConfig packageConfig = config.forPackage(release.name(), release.version());
@@ -130,7 +132,8 @@ record BuildGeneratedFileVerifier(
       String path = finding.path();
       FileContentFingerprint builtFingerprint =
           builtFiles.files().hasFile(path) ? builtFiles.files().fingerprint(path) : null;
-      // An equal copy does not show that both builds install it.
+      // Keep findings about how or whether a file is installed. Equal content does not resolve
+      // them.
       if (finding.type() == FindingType.EXECUTABLE_BIT
           || finding.type() == FindingType.SHARED_DESTINATION
           || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
@@ -164,7 +167,8 @@ record BuildGeneratedFileVerifier(
     return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
   }
 
-  /// What must be equal in two builds of a file of metadata.
+  /// Parses a metadata file into a value that can be compared with `equals`, ignoring formatting
+  /// where possible. Returns empty if the file is missing or is not metadata.
   private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
     return tree.readBytes(path)
         .filter(_ -> isMetadata(path))

@@ -38,14 +38,15 @@ import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Builds the commit's wheel, and compares it with the wheel that the release gives. Whatever in an
-/// sdist steers its build shows here.
+/// Builds a wheel from a Git commit and compares that wheel with the release's wheel. This exposes
+/// changes in an sdist that affect its build.
 ///
-/// The commit's build takes from the release only the versions of its tools and the options of the
-/// recipe.
+/// The release influences the build of the commit only through build tool versions and rebuild
+/// options.
 ///
-/// @param fileName the sdist, or the wheel of a release without one
-/// @param commitSource gives the commit as a source, or throws why it cannot
+/// @param fileName the name of the sdist, or of the wheel if the release has no sdist
+/// @param commitSource supplies the commit as a source package, or throws if the commit could not
+///   be read
 public record CommitAndReleaseWheelComparer(
     Release release,
     String fileName,
@@ -54,7 +55,8 @@ public record CommitAndReleaseWheelComparer(
     AlreadyComparedReleaseFiles comparedFiles,
     List<PublishedWheelRebuilder> rebuilders,
     ProjectConfig config) {
-  /// Reads a commit while its repository is open.
+  /// Reads the commit immediately, while the repository is still open. The returned supplier yields
+  /// the source package or rethrows the read error.
   public static Supplier<SourcePackage> readCommitSource(
       GitCommitTree tree,
       String projectDirectory,
@@ -75,9 +77,11 @@ public record CommitAndReleaseWheelComparer(
     }
   }
 
-  /// What the two wheels install differently. Only a commit that cannot be built at all is a note.
+  /// Returns the differences between the commit's wheel and the release's wheel. If the commit
+  /// cannot be built at all, returns only an informational note.
   ///
-  /// @param rebuildSummary how the published wheel was rebuilt, if it was
+  /// @param rebuildSummary how the published wheel was rebuilt; [LocalRebuildSummary#NONE] if there
+  ///   was no rebuild
   public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
       throws InterruptedException {
     try {
@@ -92,7 +96,8 @@ public record CommitAndReleaseWheelComparer(
         CommitBuild _ = buildWithFallback(source, List.of(defaultBuilder));
         return List.of(brokenSdistFinding);
       }
-      // No tool or recipe that the release names may keep the commit from being built.
+      // Fall back to the default builder, so that a release cannot evade this check by naming build
+      // tools or options that fail.
       return compareWheels(
           releaseWheel,
           source,
@@ -112,7 +117,8 @@ public record CommitAndReleaseWheelComparer(
   private record CommitBuild(
       PreconfiguredPackageBuilder builder, PublishedWheelRebuilder.RebuiltWheel wheel) {}
 
-  /// Takes the first way that gives a readable wheel of the release.
+  /// Tries the builders in order until one produces a readable wheel with the release's name and
+  /// version.
   private CommitBuild buildWithFallback(
       SourcePackage source, List<PreconfiguredPackageBuilder> builders)
       throws InterruptedException {
@@ -133,7 +139,8 @@ public record CommitAndReleaseWheelComparer(
     }
   }
 
-  /// A failure from here on adds a finding, and removes none.
+  /// Compares the commit's wheel with the release's wheel. A non-transient error is reported as an
+  /// extra finding, so that an error cannot hide earlier findings.
   private List<VerificationFinding> compareWheels(
       ReleaseWheelWithBuilder releaseWheel, SourcePackage source, CommitBuild commitBuild)
       throws InterruptedException {
@@ -167,8 +174,8 @@ public record CommitAndReleaseWheelComparer(
     return findings;
   }
 
-  /// Makes notes of the findings that a further build of the commit explains. One that fails
-  /// explains nothing.
+  /// Runs an extra build of the commit, and downgrades the findings that this build explains to
+  /// informational notes. If the build fails, the findings stay unchanged.
   private static void downgradeExplainedFindings(
       List<VerificationFinding> findings,
       ValueOrProblem.Step<Predicate<VerificationFinding>> extraBuild)
@@ -190,7 +197,8 @@ public record CommitAndReleaseWheelComparer(
                 FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
   }
 
-  /// The note that leaves the answer to the screen.
+  /// Returns an informational note saying that the commit was not built. The result then depends
+  /// only on the file-by-file comparison.
   public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
         VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
@@ -230,8 +238,10 @@ public record CommitAndReleaseWheelComparer(
             BuildGeneratedFileVerifier.createBuildConfig(config, release, ""));
   }
 
-  /// Most publishers build an sdist first, and the wheel from that. Such a wheel lacks what the
-  /// settings leave out of the sdist.
+  /// Builds an sdist from the commit and a wheel from that sdist, as most publishers do. Such a
+  /// wheel lacks the files that the sdist excludes.
+  ///
+  /// @return a predicate that matches the findings that disappear with this two-step build
   private Predicate<VerificationFinding> explainByBuildViaSdist(
       ReleaseWheelWithBuilder releaseWheel,
       PreconfiguredPackageBuilder builder,
@@ -255,11 +265,13 @@ public record CommitAndReleaseWheelComparer(
     }
   }
 
-  /// The files that differ only where two builds of the commit do, such as in a line with the time.
+  /// Builds the commit a second time to detect nondeterministic output, such as a timestamp.
+  ///
+  /// @return a predicate that matches the findings caused only by such output
   private Predicate<VerificationFinding> explainByNondeterminism(
       ReleaseWheelWithBuilder releaseWheel, SourcePackage source, CommitBuild commitBuild)
       throws InterruptedException {
-    // The variable keeps the cache from answering.
+    // The dummy variable changes the cache key, which forces a real second build.
     SourcePackage cacheBypassingSource =
         source.with(
             source
@@ -279,7 +291,9 @@ public record CommitAndReleaseWheelComparer(
                   NondeterministicLineDetector.differsOnlyInVaryingLines(
                       firstBuild, secondBuild, releaseFiles, path))
               .collect(Collectors.toSet());
-      // The wheel chooses the recipe, and may choose one that makes the commit unstable.
+      // The rebuild options are derived from the published wheel, so an attacker could pick options
+      // that make the build nondeterministic. The comparison must therefore also pass without those
+      // options.
       boolean isNondeterminismAccepted =
           !nondeterministicPaths.isEmpty()
               && (releaseWheel.builder().recipe().isEmpty()
@@ -302,7 +316,8 @@ public record CommitAndReleaseWheelComparer(
         .stream()
         .filter(
             finding -> !comparedFiles.isAlreadyReported(finding, project.get().predictedContents()))
-        // The rebuild of the published wheel has reported it.
+        // If the published wheel was rebuilt, that rebuild has already reported any
+        // SHARED_DESTINATION finding.
         .filter(finding ->
             finding.type() != FindingType.SHARED_DESTINATION
                 || releaseWheel.builder().recipe().isEmpty())
@@ -310,8 +325,10 @@ public record CommitAndReleaseWheelComparer(
         .toList();
   }
 
-  /// Built machine code has no digest that holds on other machines, so a decision on it holds for
-  /// the release's file.
+  /// Converts a content difference between the wheels to a `NOT_BUILT_FROM_COMMIT` finding.
+  ///
+  /// Findings on machine code lose their fingerprint, because the compiled bytes vary between
+  /// machines. Accepting such a finding applies to the published file instead.
   private VerificationFinding toCommitFinding(VerificationFinding finding) {
     if (finding.type().isAboutArchiveStructure()) {
       return finding;
@@ -320,7 +337,8 @@ public record CommitAndReleaseWheelComparer(
         finding
             .withType(FindingType.NOT_BUILT_FROM_COMMIT)
             .withFingerprint(finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()));
-    // One compiler built both, unless the release has only its wheel.
+    // If the release has an sdist, both wheels were built locally with one compiler, so their
+    // machine code must match.
     boolean differs =
         finding.isMismatch()
             || (finding.isUnprovenMachineCode() && DistributionFileId.isSdist(fileName));

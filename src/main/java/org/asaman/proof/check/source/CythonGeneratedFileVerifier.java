@@ -25,17 +25,17 @@ import org.asaman.proof.tree.FileContentFingerprint;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// Runs Cython in the sandbox on the commit's `.pyx` files, as publishers do before they build.
-/// Clears the leftovers that come out equal byte for byte.
+/// Verifies the Cython-generated files of a release by running Cython on the commit's `.pyx` files
+/// in the sandbox. A file passes if the output is byte-identical.
 ///
-/// The release decides only the version of Cython, and which of a few fixed commands runs.
+/// The untrusted release determines only the Cython version and which of a few fixed commands runs.
 record CythonGeneratedFileVerifier(
     Release release,
     ReleaseFilesWithGitBlobIds releaseFiles,
     CommitFileTree commitFiles,
     PublishedWheelRebuilder rebuilder,
     ReleaseToCommitFindingCollector collector) {
-  /// Cython cannot take such a path for an option or a pattern.
+  /// Matches C and C++ file paths that Cython cannot mistake for a command-line option or a glob.
   private static final Pattern SAFE_OUTPUT_PATH = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
   private static final List<String> LANGUAGE_LEVEL_OPTIONS = List.of("", "-3");
@@ -43,7 +43,8 @@ record CythonGeneratedFileVerifier(
   private static final String BACKEND_FILE_NAME = "cython_backend.py";
 
   private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
-    /// The output, then a Python module and its arguments.
+    /// Formats this job as a line of the `jobs` file: the output path, the Python module to run,
+    /// and the module's arguments.
     String formatJobLine(String languageLevelOption) {
       String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
       return String.join(
@@ -55,14 +56,17 @@ record CythonGeneratedFileVerifier(
     }
   }
 
-  /// @param alreadyBuiltPaths the paths that the commit's own build gives, and so decides
+  /// Regenerates the release's unverified Cython output and clears the finding for each identical
+  /// file.
+  ///
+  /// @param alreadyBuiltPaths the paths to skip, because the commit's regular build produces them
   void verify(Set<String> alreadyBuiltPaths, Path workDirectory)
       throws IOException, InterruptedException {
     List<CythonJob> jobs = findJobs(alreadyBuiltPaths);
     if (jobs.isEmpty()) {
       return;
     }
-    // One version only, or a release could ask for any number of builds.
+    // Use only one Cython version. Otherwise a release could trigger an unlimited number of builds.
     Version cythonVersion = jobs.getFirst().cythonVersion();
     jobs.removeIf(job -> !job.cythonVersion().equals(cythonVersion));
     PublishedWheelRebuilder.ToolSelection.Resolved tools =
@@ -135,7 +139,8 @@ record CythonGeneratedFileVerifier(
     return FilenameUtils.removeExtension(outputPath) + ".pyx";
   }
 
-  /// Puts the commit inside a project whose backend runs the jobs.
+  /// Creates a Python project that contains the commit's files and a build backend that runs Cython
+  /// on them.
   private Path createWrapperProject(Path workDirectory) throws IOException {
     Path wrapperProject = Files.createDirectory(workDirectory.resolve("cython"));
     commitFiles.commit().export(Files.createDirectory(wrapperProject.resolve("tree")));

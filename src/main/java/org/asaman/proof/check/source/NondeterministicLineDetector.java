@@ -8,9 +8,11 @@ import java.util.stream.Stream;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A file that two builds of one commit write differently. That excuses only the lines that vary.
+/// Checks whether a released file differs only in lines that also vary between two builds of the
+/// same commit, such as a timestamp.
 final class NondeterministicLineDetector {
-  /// Stands for lines that vary. No real line can equal it.
+  /// The placeholder for a run of lines that vary between builds. No real line can equal a line
+  /// break.
   private static final String VARYING_LINES_MARKER = "\n";
 
   private NondeterministicLineDetector() {}
@@ -26,7 +28,7 @@ final class NondeterministicLineDetector {
     if (Stream.of(firstBuild, secondBuild, releaseWheel)
         .allMatch(wheel ->
             wheel.hasFile(path) && FileContentClassifier.isElf(wheel.readFirstBytes(path, 4)))) {
-      return true; // machine code has no lines
+      return true; // ELF files cannot be compared line by line.
     }
     List<List<String>> linesPerWheel =
         Stream.of(firstBuild, secondBuild, releaseWheel)

@@ -16,16 +16,20 @@ import org.asaman.proof.tree.PathMappedFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// From metadata version 2.2 on, uv takes an sdist's requirements from `PKG-INFO`, and not from the
-/// wheel that it builds.
+/// Checks that an sdist's `PKG-INFO` declares the same requirements as the wheel built from the
+/// commit.
+///
+/// Since metadata version 2.2, uv reads an sdist's requirements from `PKG-INFO` instead of from the
+/// built wheel.
 final class PkgInfoRequirementsCheck {
   private static final String PKG_INFO = "PKG-INFO";
   private static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
 
   private PkgInfoRequirementsCheck() {}
 
-  /// How `PKG-INFO` differs from the commit's wheel. That is a note if only the form differs, or if
-  /// it calls its requirements dynamic.
+  /// Returns a finding if `PKG-INFO` differs from the `METADATA` of the commit's wheel. The finding
+  /// is only informational if just the formatting differs, or if `Requires-Dist` is declared
+  /// dynamic.
   static Optional<VerificationFinding> compare(
       WheelName wheelName,
       SdistFileTree sdist,

@@ -17,9 +17,10 @@ import org.asaman.proof.recipe.BuildToolVersionConstrainer;
 import org.asaman.proof.recipe.PublisherBuildSettings;
 import org.asaman.proof.recipe.RebuildRecipe;
 
-/// How a source is built: by the recipe of a rebuild, or else as an installer does it.
+/// Builds source packages with a fixed choice of build tools and options.
 ///
-/// @param tools the versions of its build tools
+/// @param tools the build tool versions
+/// @param recipe the options of an earlier rebuild, or empty to build as an installer would
 record PreconfiguredPackageBuilder(
     ToolSelection.Resolved tools,
     PublishedWheelRebuilder rebuilder,
@@ -27,8 +28,11 @@ record PreconfiguredPackageBuilder(
   private static final SdistFileListing EMPTY_LISTING =
       new SdistFileListing(new TreeMap<>(), Set.of());
 
-  /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
-  /// that are older than the Python here may not run on it.
+  /// Creates a builder that takes no settings from the release, and resolves build tools as of the
+  /// day after the commit.
+  ///
+  /// If the Python version was released later, its release date is used instead, because older
+  /// tools may not run on that Python.
   static PreconfiguredPackageBuilder createDefault(
       SourcePackage commit, PublishedWheelRebuilder rebuilder) {
     Instant dayAfterCommit = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
@@ -47,7 +51,7 @@ record PreconfiguredPackageBuilder(
         new ToolSelection.Resolved(toolRequirements, tools.cutoff()), rebuilder, recipe);
   }
 
-  /// The same with the newest tools of its day.
+  /// Returns a copy of this builder that uses the newest build tools available at the cutoff date.
   PreconfiguredPackageBuilder withUnpinnedTools() {
     return withToolVersions(List.of());
   }
@@ -64,7 +68,7 @@ record PreconfiguredPackageBuilder(
             .build(rebuilder, source, listing, tools, Optional.empty(), Optional.empty());
   }
 
-  /// Places the sdist of a source in `workDirectory`.
+  /// Builds an sdist in `workDirectory` and returns its path.
   Path buildSdist(SourcePackage source, Path workDirectory) throws InterruptedException {
     return rebuilder.buildSdist(
         BuildToolVersionConstrainer.addBuildConstraints(source, tools),

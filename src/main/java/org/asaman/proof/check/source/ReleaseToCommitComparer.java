@@ -26,15 +26,17 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Explains every file of a release by one commit.
+/// Checks that every file of a release comes from a given Git commit.
 public final class ReleaseToCommitComparer {
 
   private ReleaseToCommitComparer() {}
 
-  /// The parts of a [GitRepositoryCheckResult] that the files decide.
+  /// The result of comparing the files of a release with a commit.
   ///
-  /// @param obstacles submodules that the release has files of, and that could not be fetched
-  /// @param strayFileDetector files that pass only as long as no wheel installs them
+  /// @param obstacles the reasons why the comparison is incomplete, such as a submodule that could
+  ///   not be fetched
+  /// @param strayFileDetector tracks added or changed files that are harmless only if no wheel
+  ///   installs them
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -43,10 +45,12 @@ public final class ReleaseToCommitComparer {
       StraySdistFileInWheelDetector strayFileDetector,
       AlreadyComparedReleaseFiles comparedFiles) {}
 
-  /// Compares, and builds the commit in the sandbox if any file remains.
+  /// Compares the release's files with the commit. If differences remain, builds the commit in the
+  /// sandbox to see whether the build generates them.
   ///
-  /// @param projectDirectory of the project in the repository; empty for the top
-  /// @param rebuilders one for each Python, the preferred one first. Without any, no code runs
+  /// @param projectDirectory the project's directory in the repository; empty for the root
+  /// @param rebuilders one per Python version, in order of preference; if the list is empty, no
+  ///   package code runs
   public static ComparisonResult compare(
       Release release,
       ReleaseFilesWithGitBlobIds releaseFiles,
@@ -90,7 +94,8 @@ public final class ReleaseToCommitComparer {
     return collector.toResult(releaseFiles.files(), commit);
   }
 
-  /// A submodule inside a package counts even if the release leaves it out.
+  /// Reads the project's build configuration from the commit. Git submodules inside a Python
+  /// package are included even if the release omits them.
   private static StaticallyAnalyzedProject analyzeProject(
       CommitFileTree commit, FileTree publishedFiles, Release release) {
     commit.prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
@@ -103,7 +108,8 @@ public final class ReleaseToCommitComparer {
         : project;
   }
 
-  /// Whether the release's settings are not the commit's, and the commit has none with its name.
+  /// Returns true if the sdist's build configuration appears to be generated: no configuration file
+  /// matches the commit, and the commit does not declare the released project.
   private static boolean hasGeneratedBuildConfig(
       FileTree sdist, StaticallyAnalyzedProject project) {
     FileTree commit = project.files();
@@ -119,7 +125,9 @@ public final class ReleaseToCommitComparer {
             .orElse(!commit.hasFile("setup.py"));
   }
 
-  /// A repository may hold other projects, such as samples. No build makes one of them the release.
+  /// Returns the reason why the project in the commit is not the released project, or empty if they
+  /// match. A repository may contain other projects, such as samples, which must never pass as the
+  /// release.
   private static Optional<String> describeProjectMismatch(
       CommitFileTree commit, StaticallyAnalyzedProject project) {
     Release release = project.release();
@@ -154,7 +162,7 @@ public final class ReleaseToCommitComparer {
                 .filter(_ -> isSampleProject));
   }
 
-  /// For a wheel that has no source distribution.
+  /// Compares a wheel directly with the commit, for a release that has no sdist.
   private static void compareWheel(
       WheelName name,
       WheelFileTree wheel,
@@ -177,7 +185,8 @@ public final class ReleaseToCommitComparer {
             memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }
 
-  /// `setup.py` can compute requirements and commands from the version of the publisher's Python.
+  /// Returns true if only metadata differs and `setup.py` mentions `version_info`. The requirements
+  /// and entry points may then depend on the publisher's Python version.
   private static boolean mayDependOnPythonVersion(
       CommitFileTree commit, FindingCollector findings) {
     return findings.sortedFindings().stream()
@@ -186,7 +195,8 @@ public final class ReleaseToCommitComparer {
         && commit.readText("setup.py").contains("version_info");
   }
 
-  /// Cython compresses strings with the methods that its Python has.
+  /// Returns true if all findings concern unverified Cython output. Another Python version may
+  /// reproduce that output, because Cython's string compression depends on the Python version.
   private static boolean hasOnlyCythonFindings(CommitFileTree commit, FindingCollector findings) {
     return findings.sortedFindings().stream()
         .allMatch(finding ->

@@ -19,7 +19,7 @@ import org.asaman.proof.rules.FindingCollector;
 import org.asaman.proof.rules.FindingExcerptLoader;
 import org.asaman.proof.tree.FileTree;
 
-/// What a commit leaves unexplained of a release.
+/// Collects the findings of a comparison between a release and its Git commit.
 final class ReleaseToCommitFindingCollector {
   private static final int MAX_LISTED_PATHS = 3;
 
@@ -29,7 +29,8 @@ final class ReleaseToCommitFindingCollector {
   private final Set<String> explainedPaths = new HashSet<>();
   private Optional<String> buildFailure = Optional.empty();
 
-  /// Notes a difference that a rule or a build explains.
+  /// Marks the difference at `path` as harmless, because a known rule covers the difference or a
+  /// build reproduced it.
   void markExplained(String path) {
     findings.removeFinding(path);
     explainedPaths.add(path);

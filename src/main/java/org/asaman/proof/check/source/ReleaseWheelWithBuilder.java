@@ -14,10 +14,11 @@ import org.asaman.proof.recipe.LocalRebuildSummary;
 import org.asaman.proof.recipe.RebuildRecipe;
 import org.asaman.proof.recipe.RebuiltWheelInfo;
 
-/// The wheel that a release gives, and how to build another source in the same way.
+/// A wheel of a release, paired with a builder that can build the release's commit with the same
+/// tools and options.
 record ReleaseWheelWithBuilder(
     WheelName name, Digest wheelDigest, PreconfiguredPackageBuilder builder) {
-  /// For a release without an sdist.
+  /// Uses the published wheel directly, for a release that has no sdist.
   static ReleaseWheelWithBuilder ofWheel(
       String fileName,
       Digest wheelDigest,
@@ -32,7 +33,7 @@ record ReleaseWheelWithBuilder(
                 commit.buildSystem())));
   }
 
-  /// Builds the sdist of a release without a wheel.
+  /// Builds a wheel from the sdist, for a release that has no published wheel.
   static ReleaseWheelWithBuilder ofSdist(
       SourcePackage sdist, PreconfiguredPackageBuilder defaultBuilder) throws InterruptedException {
     PublishedWheelRebuilder.RebuiltWheel builtWheel =
@@ -47,8 +48,8 @@ record ReleaseWheelWithBuilder(
                 .toList()));
   }
 
-  /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
-  /// since.
+  /// Reuses the wheel of an earlier rebuild. Builds the wheel again if it is no longer cached or if
+  /// the compiler may have changed.
   static ReleaseWheelWithBuilder ofRebuild(
       LocalRebuildSummary rebuildSummary,
       SourcePackage sdist,

@@ -23,8 +23,10 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.CommitFileTree;
 import org.asaman.proof.tree.SdistFileTree;
 
-/// Compares a source distribution with a commit, without a build. Only the commit's settings grant
-/// anything, and a build of either must install the same.
+/// Compares an sdist with a Git commit without running a build, and checks that both would install
+/// the same files.
+///
+/// Only the commit's build configuration is trusted to justify a difference.
 record SdistToCommitComparer(
     SdistFileTree sdist,
     CommitFileTree commit,
@@ -56,7 +58,8 @@ record SdistToCommitComparer(
         finding -> fileTrees.attachFingerprint(finding, sdist, finding.path()));
   }
 
-  /// Settings that cannot be read differ from the commit's, which is a finding itself.
+  /// Reads the sdist's build configuration. If that fails, reports a finding and falls back to the
+  /// commit's configuration.
   private StaticallyAnalyzedProject analyzeSdist() {
     try {
       return StaticallyAnalyzedProject.analyze(sdist, commitProject.release());
@@ -94,7 +97,8 @@ record SdistToCommitComparer(
   }
 
   private void checkLink(String path, String target) {
-    // Code that asks where it is gets the place of a link's target.
+    // A symlink must match the commit even if the content is equal, because code that resolves its
+    // own path sees the link's target.
     if (sdist.isSymlink(path)
         && !collector.isStray(path)
         && !commit
@@ -172,7 +176,8 @@ record SdistToCommitComparer(
         || entry.presence() == PredictedWheelContents.ExpectedPresence.LISTED;
   }
 
-  /// Where only code selects the data files, an sdist has all that are in a package.
+  /// Returns true if the sdist must contain this file of the commit. If a build script selects the
+  /// data files, as with Meson, the sdist is expected to contain the data files of every package.
   private boolean isExpectedInSdist(
       String installedPath, PredictedWheelContents.PredictedFile entry) {
     return isSelectedForWheel(entry)
@@ -183,7 +188,8 @@ record SdistToCommitComparer(
                     && !installedPath.contains("/."))));
   }
 
-  /// setuptools packs a module in a folder that is no package only if the settings list it.
+  /// Returns true if setuptools treats the module as data, because its directory is not a package.
+  /// setuptools includes such a file only if the configuration lists it.
   private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile module) {
     return commitProject.usesAnyBackend("setuptools")
         && module.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
@@ -193,7 +199,8 @@ record SdistToCommitComparer(
             .anyMatch(directory -> !commit.hasFile(directory + "__init__.py"));
   }
 
-  /// Without a file that it reads, a build of the sdist may do something else.
+  /// Reports build scripts and configuration files that are in the commit but not in the sdist.
+  /// Without these files, the sdist may build differently.
   private void reportMissingBuildFiles(StaticallyAnalyzedProject sdistProject) {
     DeclaredProjectMetadata commitMetadata = commitProject.metadata();
     DeclaredProjectMetadata sdistMetadata =
@@ -233,7 +240,8 @@ record SdistToCommitComparer(
         .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
   }
 
-  /// Without the commit's hermetic lock, a rebuild would not compare machine code byte for byte.
+  /// Reports a finding if the sdist omits the commit's hermetic build lock file. Without that file,
+  /// a rebuild would not compare machine code byte for byte.
   private void reportMissingBuildLock() {
     String path = BuildLockFile.PROJECT_LOCK_NAME;
     if (!sdist.hasFile(path)

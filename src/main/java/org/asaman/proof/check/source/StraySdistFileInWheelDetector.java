@@ -13,9 +13,11 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// A stray file passes by the build settings. This checks that judgement against a wheel.
+/// Detects wheels that install a stray file. A stray file is an sdist file that does not match the
+/// commit, but was tolerated because the build configuration does not install it.
 ///
-/// @param findingsByContentHash the strays with content that the commit has nowhere in the release
+/// @param findingsByContentHash the finding to report for each stray file; excludes copies of files
+///   that match the commit
 public record StraySdistFileInWheelDetector(
     Map<String, VerificationFinding> findingsByContentHash) {
   public static final StraySdistFileInWheelDetector NONE =
@@ -49,7 +51,8 @@ public record StraySdistFileInWheelDetector(
     return new StraySdistFileInWheelDetector(findingsByHash);
   }
 
-  /// Those whose content the wheel installs. A licence may be in `.dist-info`.
+  /// Returns a finding for each stray (uncommitted) sdist file whose content is in the wheel.
+  /// Documents in `.dist-info`, such as licenses, are allowed.
   public List<VerificationFinding> findInstalledStrayFiles(WheelFileTree wheel) {
     return wheel.paths().stream()
         .flatMap(path ->

@@ -24,15 +24,15 @@ import org.asaman.proof.model.VerificationFinding;
 import org.asaman.proof.rules.FindingCollector;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Lists what a release can do that the one before could not. These are signs to look at, and no
-/// proof of anything.
+/// Detects risky behavior that an update adds to a package, such as a new dependency or code that
+/// runs at startup. The findings call for a review, but do not prove an attack.
 public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
   private static final int MAX_PREVIOUS_WHEELS = 3;
 
-  /// What a wheel has that the earlier release lacks.
+  /// Returns a finding for each risky behavior that `wheel` has and the previous release lacks.
   ///
-  /// @param previousRelease the release that the project had
-  /// @param previousWheels gives its wheels
+  /// @param previousRelease the release that the project used before the update
+  /// @param previousWheels supplies the wheels of that release
   public List<VerificationFinding> findNewBehaviors(
       WheelToVerify.Published wheel,
       Release previousRelease,

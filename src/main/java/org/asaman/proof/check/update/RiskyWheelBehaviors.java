@@ -18,18 +18,20 @@ import org.asaman.proof.tree.ArchiveMemberPaths;
 import org.asaman.proof.tree.FileContentClassifier;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// What a wheel can do, as far as that shows without running it. A careful attacker adds nothing to
-/// this.
+/// The risky capabilities of a wheel that static inspection can find, such as entry points and
+/// native network calls. A careful attacker can evade this inspection.
 ///
-/// @param pathByCapability the file that has each ability
+/// @param pathByCapability maps each capability to the file in which it was found
 record RiskyWheelBehaviors(Map<Ability, String> pathByCapability) {
   private static final int MAX_BINARY_BYTES = 256 << 20;
   private static final Pattern BUNDLED_LIBRARY_PATH =
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
-  /// One thing that a later release may have more.
+  /// One risky capability of a wheel. Do not rename this record or its components: `toString()` is
+  /// hashed to identify accepted findings.
   ///
-  /// @param key what makes it the same as in another release
+  /// @param words the description shown to the user
+  /// @param key distinguishes capabilities with the same description, such as by a file hash
   record Ability(String words, String key) {}
 
   static RiskyWheelBehaviors of(WheelName name, WheelFileTree wheel) {
@@ -87,7 +89,7 @@ record RiskyWheelBehaviors(Map<Ability, String> pathByCapability) {
               .libraries()
               .forEach(library -> addCapability.accept("needs a new library: " + library, path));
           String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
-          // Compilers add one themselves.
+          // Start at 2, because compilers add one ELF constructor on their own.
           IntStream.rangeClosed(2, Math.min(riskIndicators.constructorCount(), 1000))
               .forEach(count ->
                   pathByCapability.put(
@@ -104,7 +106,8 @@ record RiskyWheelBehaviors(Map<Ability, String> pathByCapability) {
     return new RiskyWheelBehaviors(pathByCapability);
   }
 
-  /// Each file with what is new about it.
+  /// Returns the capabilities that none of `previousWheels` has, as pairs of file path and
+  /// capability.
   List<Map.Entry<String, Ability>> findAddedSince(List<RiskyWheelBehaviors> previousWheels) {
     Predicate<Ability> isNew =
         capability ->

@@ -226,7 +226,8 @@ class GenerateCommandTest {
     String originalContent = Files.readString(generatedFile);
 
     assertThat(generate("--check")).isEqualTo(ExitCode.OK);
-    // Where a hook names the generated file, its input is meant.
+    // A pre-commit hook may pass the generated file. The command then checks the requirements file
+    // that it was generated from.
     assertThat(generate("--check", generatedFile.toString())).isEqualTo(ExitCode.OK);
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check", "-s", "qux", secondRequirements.toString()))
@@ -282,7 +283,8 @@ class GenerateCommandTest {
         .withMessageContaining(generatedFile + ": belongs to ");
   }
 
-  /// What the real uv makes of a pylock.toml, without an index.
+  /// Installs a `pylock.toml` into the `target` directory by running the real `uv pip sync`
+  /// offline.
   private ProcessResult runUvPipSync(Path lock, String target) throws Exception {
     Process process =
         new ProcessBuilder(
@@ -308,7 +310,8 @@ class GenerateCommandTest {
     Files.writeString(tempDir.resolve("r.txt"), content);
   }
 
-  /// Runs the command; what the program would word leaves as it was thrown.
+  /// Runs `asaman-generate` on `r.txt` and returns the exit code. An [AsamanException] is rethrown
+  /// instead of printed, so that tests can inspect it.
   private int generate(String... options) {
     return generateFrom("r.txt", options);
   }

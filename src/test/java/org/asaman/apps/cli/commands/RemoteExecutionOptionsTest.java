@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// Which server is used, whoever names it.
+/// Tests how the remote execution server is selected from command-line options, environment
+/// variables and `asaman.toml`.
 final class RemoteExecutionOptionsTest {
   @TempDir Path tempDir;
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProgressDisplayTest {
   private static final Path SCRIPT_EXECUTABLE = Path.of("/usr/bin/script");
 
-  /// Shows progress on the terminal of its standard error, and ends as a killed program does.
+  /// A program that prints one progress note to stderr, and then halts without running shutdown
+  /// hooks, as if killed.
   static final class HaltingProgressProgram {
     public static void main(String[] args) {
       Console console = new Console(Map.of("TERM", "xterm"), System.out, System.err);
@@ -41,7 +42,8 @@ class ProgressDisplayTest {
         .doesNotContain("\u001b]0;");
   }
 
-  /// What the terminal got; standard output goes to a file, as in `asaman > out`.
+  /// Runs [HaltingProgressProgram] in a pseudo-terminal with stdout redirected to a file, and
+  /// returns the text shown on the terminal.
   private static String runInPseudoTerminal(Path javaTempDir, Path stdoutFile)
       throws IOException, InterruptedException {
     Needed.require(Files.isExecutable(SCRIPT_EXECUTABLE), "script, of util-linux");

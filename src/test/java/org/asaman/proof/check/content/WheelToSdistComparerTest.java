@@ -31,7 +31,8 @@ import org.asaman.proof.tree.WheelFileTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each rule accepts an honest wheel, and finds code that hides behind it.
+/// Tests the comparison of a wheel with its sdist without a build. Each comparison rule must accept
+/// legitimate differences, and still detect malicious code disguised as such a difference.
 class WheelToSdistComparerTest {
   private static final String INJECTED_CODE = "import os; os.system('marker')\n";
   private static final String DIST_INFO_DIR = "tool-1.0.dist-info/";
@@ -498,13 +499,15 @@ class WheelToSdistComparerTest {
     sdistFiles.put("src/tool.egg-info/" + name, content);
   }
 
-  /// Adds a file to the wheel for the rest of the test.
+  /// Adds a file to the wheel, and asserts that the comparison finds no problem. The file stays in
+  /// the wheel for the rest of the test.
   private void addAndAssertAccepted(String path, String content) throws IOException {
     wheelFiles.put(path, content);
     assertThat(compare().findingsWithoutNotes()).isEmpty();
   }
 
-  /// Tries a file, and then restores the wheel.
+  /// Temporarily puts a file in the wheel, and asserts that the comparison reports exactly one
+  /// finding, with the expected type and path. Returns that finding.
   private VerificationFinding assertFinding(FindingType expectedType, String path, String content)
       throws IOException {
     Map<String, String> originalFiles = Map.copyOf(wheelFiles);
@@ -550,7 +553,9 @@ class WheelToSdistComparerTest {
     return bytes.toString(ISO_8859_1);
   }
 
-  /// Takes all originals, then all translations.
+  /// Returns the content of a gettext `.mo` file.
+  ///
+  /// @param strings all message IDs, followed by their translations in the same order
   private static String createMoFile(String... strings) {
     ByteBuffer table = ByteBuffer.allocate(28 + 8 * strings.length);
     table

@@ -38,7 +38,7 @@ class InstalledWheelComparerTest {
                 .differenceCount())
         .isOne();
 
-    // An equal file needs no second pass over the archive.
+    // Delete the wheel, to prove that comparing an unchanged file does not read the archive again.
     Files.writeString(sitePackages.resolve("a.py"), "packed");
     Files.delete(wheelFile);
     assertThat(

@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Each rule excuses its harmless difference, and no code that hides behind it.
+/// Tests how differences between a published wheel and its rebuild are classified. Harmless
+/// differences must be tolerated, but malicious code disguised as such a difference must be
+/// flagged.
 class RebuildFindingFactoryTest {
   private static final String DIST_INFO_DIR = "tool-1.dist-info/";
   private static final String INJECTED_CODE = "import os; os.system('marker')\n";

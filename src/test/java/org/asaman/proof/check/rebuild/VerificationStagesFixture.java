@@ -30,8 +30,8 @@ import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.tree.SdistFileTree;
 import org.asaman.proof.tree.WheelFileTree;
 
-/// Runs the checks of each link on `demo` 1.0. Files are maps of texts, with one character for each
-/// byte.
+/// Runs the verification stages (commit comparison, quick check, rebuild comparison) on the test
+/// package `demo` 1.0. File contents are ISO-8859-1 strings, one character per byte.
 public final class VerificationStagesFixture {
   public static final Release RELEASE = Release.parse("demo==1.0");
 
@@ -87,7 +87,7 @@ public final class VerificationStagesFixture {
     }
   }
 
-  /// @param repository has one commit
+  /// Compares the sdist with the only commit in `repository` and returns the findings.
   public static List<VerificationFinding> compareWithCommit(
       DiskCacheStore store, Path repository, Path sdist, Path wheel) throws Exception {
     try (CachedGitClone clone =

@@ -41,7 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What git, a backend or a release job does to a commit passes. A marker behind it does not.
+/// Tests that the repository check accepts the file changes that Git, build backends and release
+/// workflows normally make, but detects code injected into those files.
 class ReleaseWorkflowFileChangesTest {
   private static final String INJECTED_CODE = "print('marker')\n";
   private static final String INIT_PATH = "demo/__init__.py";

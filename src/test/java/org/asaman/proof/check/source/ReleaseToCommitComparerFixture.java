@@ -6,7 +6,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
 
-/// Compares a release with a commit without running any code.
+/// Calls [ReleaseToCommitComparer] with builds disabled, so that no package code runs.
 public final class ReleaseToCommitComparerFixture {
   private ReleaseToCommitComparerFixture() {}
 

@@ -40,7 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each rule accepts an honest release, and finds code that hides behind it.
+/// Tests that the comparison of a release with its commit accepts harmless differences, but detects
+/// code injected into the same files.
 class ReleaseToCommitComparerTest {
   private static final Release RELEASE = Release.parse("tool==1.0");
   private static final String INJECTED_CODE = "print('marker')\n";
@@ -73,7 +74,8 @@ class ReleaseToCommitComparerTest {
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }
 
-  /// A run lists the branches once.
+  /// Opens the repository through a new clone cache. A cache lists branches only once, so the old
+  /// cache would miss new commits.
   private CachedGitClone openFreshClone() {
     return new GitCloneCache(
             service.store(),
