@@ -45,7 +45,7 @@ def main() -> None:
         link = ["gcc", "-shared", *(f"{file}.o" for file in range(FILES))]
         build += measure([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
         measure([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
-        seconds, memory = measure([*java, "org.asaman.proof.machine.ElfEquivalenceBenchmarkMain", "published.so", "rebuilt.so"], folder)
+        seconds, memory = measure([*java, "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain", "published.so", "rebuilt.so"], folder)
         size = Path(folder, "published.so").stat().st_size / 10**6
     print(f"{size:.1f} MB: build {build:.1f} s, proof {seconds:.1f} s ({seconds / build:.0%}) in {memory} MB")
 

@@ -38,7 +38,7 @@ def compiled(workspace):
     classes = f"jazzer/*:classes:src/test/resources:{CHECKOUT}/.tools/{app}/asaman.jar:{workspace.read('libraries')}"
     place = workspace.at(CLASSPATH=classes, PATH=f"{jdk}/bin:{workspace.env['PATH']}")
     place.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
-              " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/ElfFuzzSeedGenerator}.java")
+              " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/diff/ElfFuzzSeedGenerator}.java")
     pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))  # it would install them within the few seconds
     place.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
     return place
@@ -56,7 +56,7 @@ def test_every_input_is_read_or_refused(compiled, corpus, project, pytestconfig,
     """Python reads the same input, where it can."""
     inputs, kept, crashes = corpus.at(reader), project.at(CHECKOUT / "src/test/fuzz" / reader), project.at("crashes")
     if reader == "ELF":
-        compiled.run(["java", "org.asaman.proof.compare.ElfFuzzSeedGenerator", project / "seeds", inputs])
+        compiled.run(["java", "org.asaman.proof.compare.diff.ElfFuzzSeedGenerator", project / "seeds", inputs])
     options = [f"-max_total_time={300 if pytestconfig.option.long else 5}", f"--reproducer_path={project}", f"-artifact_prefix={crashes}/"]
     options.append(f"-seed={random.Random(seed()).randrange(1, 2**31)}")
     try:

@@ -37,10 +37,10 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.VerificationPolicy;
-import org.asaman.proof.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -271,7 +271,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnverifiedDistributionFinder)|verify\\.WheelVerificationService|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(VerificationWorkerPool|UnverifiedDistributionFinder)|service\\.WheelVerificationService|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -293,7 +293,7 @@ class ArchitectureTest {
             VerificationResultLabel.class,
             String.class)
         .orShould()
-        .callMethod(WheelMatchLevel.class, "isAsGoodAs", WheelMatchLevel.class)
+        .callMethod(WheelMatchLevel.class, "isAtLeastAsGoodAs", WheelMatchLevel.class)
         .check(PRODUCTION_CLASSES);
   }
 
@@ -308,11 +308,11 @@ class ArchitectureTest {
   void keepsModelAndPolicyIndependentOfEngineAndChecks() {
     noClasses()
         .that()
-        .resideInAnyPackage("..proof.model", "..proof.policy")
+        .resideInAnyPackage("..proof.result", "..proof.result.policy")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "..engine..", "..proof.compare", "..proof.check..", "..proof.rules", "..proof.verify")
+            "..engine..", "..proof.compare.diff", "..proof.check..", "..proof.service..")
         .check(PRODUCTION_CLASSES);
   }
 
@@ -320,10 +320,11 @@ class ArchitectureTest {
   void keepsWheelComparisonIndependentOfBuildBackends() {
     noClasses()
         .that()
-        .resideInAPackage("..proof.same")
+        .resideInAPackage("..proof.compare.equivalence")
         .should()
         .dependOnClassesThat()
-        .resideOutsideOfPackages("java..", "..formats..", "..proof.tree", "..proof.same")
+        .resideOutsideOfPackages(
+            "java..", "..formats..", "..proof.compare.filetree", "..proof.compare.equivalence")
         .check(PRODUCTION_CLASSES);
   }
 
@@ -332,7 +333,7 @@ class ArchitectureTest {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.(check|known)|WheelWithBuildRecordVerifier\\.rebuild|GitRepositoryCheckRunner\\.of(Wheel|Source))\\(.+\\)")
+            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.check|WheelWithBuildRecordVerifier\\.verifyAll|GitRepositoryCheckRunner\\.check(Wheel|Sdists))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()
@@ -346,10 +347,10 @@ class ArchitectureTest {
   void forbidsReportFormattersToUsePolicyOrRawResults() {
     noClasses()
         .that()
-        .haveNameMatching(".*\\.report\\.Verify(Text|Markdown|Sarif).*")
+        .haveNameMatching(".*\\.report\\.Verification(Text|Markdown|Sarif)Formatter.*")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("..proof.policy")
+        .resideInAPackage("..proof.result.policy")
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(WheelVerificationResult.class)
@@ -366,8 +367,7 @@ class ArchitectureTest {
             classesByName.values().stream()
                 .filter(classesWithSameName -> classesWithSameName.size() > 1)
                 .flatMap(List::stream))
-        .noneMatch(
-            javaClass -> javaClass.getPackageName().matches(".*\\.(model|policy|verify|report)"));
+        .noneMatch(javaClass -> javaClass.getPackageName().matches(".*\\.(proof|apps)\\..*"));
   }
 
   @Test

@@ -10,9 +10,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the pages in `docs/` cover every finding type, failure cause and setting that the

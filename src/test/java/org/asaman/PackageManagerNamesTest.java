@@ -31,10 +31,10 @@ class PackageManagerNamesTest {
               List.of(
                   "BuildEnvironmentVariables",
                   "GeneratedSetupPyRule",
-                  "Generator",
+                  "BuildBackendNameAndVersion",
                   "FirstPartyProjectDetector",
-                  "Manifests",
-                  "Project",
+                  "RewrittenTomlManifestRule",
+                  "StaticallyAnalyzedProject",
                   "HarmlessStrayFileRule"),
           "parses Poetry's constraint syntax", List.of("OldLockDependencyWalker"),
           "recognizes the header of an exported requirements file", List.of("RequirementsReader"),

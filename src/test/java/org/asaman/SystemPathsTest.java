@@ -33,13 +33,12 @@ class SystemPathsTest {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
-              Map.entry(
-                  "frontend.BuildEnvironmentVariables", "where a build sees its files: in the box"),
+              Map.entry("frontend.BuildEnvironmentVariables", "paths inside the sandbox"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
-              Map.entry("toolchain.RootfsInfoReader", "files of a root"),
+              Map.entry("toolchain.RootfsInfoReader", "paths in a root file system"),
               Map.entry(
                   "platform.DistroPackageLookup", "tells distributions apart, if it is there"),
-              Map.entry("crates.CrateFetcher", "where Cargo sees its files: in the box"),
+              Map.entry("crates.CrateFetcher", "paths inside the sandbox"),
               Map.entry(
                   "http.CaCertificates", "the files of several systems, the first that is there"),
               Map.entry(
@@ -47,7 +46,7 @@ class SystemPathsTest {
                   "where a caller has no PATH, on Linux and macOS"),
               Map.entry("settings.PipConfigReader", "where pip has its files on each system"),
               Map.entry(
-                  "verify.VenvSeedPackageDetector",
+                  "service.VenvSeedPackageDetector",
                   "where Debian has the pip for new environments, if it is there"),
               Map.entry(
                   "packagemanager.UvConfigFiles",
@@ -57,7 +56,7 @@ class SystemPathsTest {
               Map.entry(
                   "project.PathCanonicalizer",
                   "where links differ for each process, if it is there"),
-              Map.entry("platform.LinuxTargetPlatform", "files of a root"),
+              Map.entry("platform.LinuxTargetPlatform", "paths in a root file system"),
               Map.entry("remote.RemoteWorkerProbe", "files of a worker"),
               Map.entry("plan.PythonDiscovery", "where a root has more of them"),
               Map.entry("sdist.SourceTreeEditor", "what stands in patches for no file"),
@@ -67,14 +66,13 @@ class SystemPathsTest {
               Map.entry(
                   "conda.CondaPrefixRelocator",
                   "files of a root, and of the system that runs its libraries"),
-              Map.entry("cross.CrossBuildStrategy", "files of a root"),
-              Map.entry("conda.CondaRootfsAssembler", "files of a root"),
+              Map.entry("cross.CrossBuildStrategy", "paths in a root file system"),
+              Map.entry("conda.CondaRootfsAssembler", "paths in a root file system"),
               Map.entry("conda.RattlerCondaClient", "where Linux has its own Python"),
               Map.entry("conda.ToolchainFolderAssembler", "where Debian has a header of Python"),
-              Map.entry(
-                  "stress.BuildConditionVariation", "where a build sees its files: in the box"),
-              Map.entry("compare.ElfCompilerInfo", "where publishers keep crates"),
-              Map.entry("compare.ElfSymbolAndStringComparer", "what published code may name")));
+              Map.entry("stress.BuildConditionVariation", "paths inside the sandbox"),
+              Map.entry("diff.ElfCompilerInfo", "where publishers keep crates"),
+              Map.entry("diff.ElfSymbolAndStringComparer", "what published code may name")));
 
   /// Matches the start of an absolute Unix path, such as `/usr`. Does not match inside a longer
   /// path, such as `%s/home`.

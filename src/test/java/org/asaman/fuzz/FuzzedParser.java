@@ -25,9 +25,9 @@ import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelRecordFuzzTarget;
-import org.asaman.proof.compare.ElfSectionReaderFuzzTarget;
-import org.asaman.proof.machine.ElfEquivalenceFuzzTarget;
-import org.asaman.proof.project.ProjectBuildSettingsFuzzTarget;
+import org.asaman.proof.buildsystem.ProjectBuildSettingsFuzzTarget;
+import org.asaman.proof.compare.diff.ElfSectionReaderFuzzTarget;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceFuzzTarget;
 
 /// The parsers of untrusted input that the fuzzer tests. Each parser must either parse an input
 /// correctly or reject it with an expected exception.

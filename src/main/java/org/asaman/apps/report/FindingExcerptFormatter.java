@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.model.FileTextExcerpt;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FileTextExcerpt;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Formats the headlines and file excerpts that reports show for verification findings.
 final class FindingExcerptFormatter {

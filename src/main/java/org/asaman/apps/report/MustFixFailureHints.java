@@ -1,10 +1,10 @@
 package org.asaman.apps.report;
 
 import java.util.List;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Suggests fixes for verification failures that `--accept` cannot waive, such as a quarantined
 /// package.

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Formats the summary lines that say where the inputs for rebuilding locally built wheels came
 /// from, such as the project's lock file or the wheel's build record.

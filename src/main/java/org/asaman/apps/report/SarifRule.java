@@ -2,10 +2,10 @@ package org.asaman.apps.report;
 
 import java.util.List;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
 
 /// A SARIF rule: the title, description and help that GitHub code scanning shows for one type of
 /// finding.

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.result.VerificationCoverage;
 
 /// Describes the wheels, packages and files that a verification run skipped.
 final class VerificationCoverageFormatter {

@@ -7,10 +7,10 @@ import java.util.Set;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.QuickCheckResult;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.recipe.UsedRebuildInputs;
 
 /// The hints that a report prints after the verification failures.
 ///

@@ -14,21 +14,21 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.QuickCheckResult;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.SdistToCommitStageResult;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.VerificationStageResult;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.PolicyDecisionStatus;
-import org.asaman.proof.policy.PolicyViolation;
-import org.asaman.proof.policy.VerificationPolicyDecision;
-import org.asaman.proof.policy.VerificationRunResult;
-import org.asaman.proof.policy.WheelWithPolicyDecisions;
-import org.asaman.proof.verify.WheelVerificationResultJson;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.SdistToCommitStageResult;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationStageResult;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
+import org.asaman.proof.result.policy.PolicyDecisionStatus;
+import org.asaman.proof.result.policy.PolicyViolation;
+import org.asaman.proof.result.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// Formats a verification report as JSON with the schema `asaman/verify/1`.
 public final class VerificationJsonFormatter {

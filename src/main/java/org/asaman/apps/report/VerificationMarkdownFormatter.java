@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Formats a verification report as Markdown, for a CI job summary or pull request comment.
 /// Untrusted text is always formatted as code, so that it cannot inject links, mentions or HTML.

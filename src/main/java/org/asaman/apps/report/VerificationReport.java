@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.RebuildCheckResult;
-import org.asaman.proof.model.TrustedBuilderVotes;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.ObsoleteAllowEntry;
-import org.asaman.proof.policy.PolicyDecisionStatus;
-import org.asaman.proof.policy.VerificationRunResult;
-import org.asaman.proof.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.ObsoleteAllowEntry;
+import org.asaman.proof.result.policy.PolicyDecisionStatus;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// The content of a verification report, shared by the text, Markdown, SARIF, JSON and HTML
 /// formats.

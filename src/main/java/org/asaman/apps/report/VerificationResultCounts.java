@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.QuickCheckResult;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.PolicyDecisionStatus;
-import org.asaman.proof.policy.VerificationRunResult;
-import org.asaman.proof.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.PolicyDecisionStatus;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// The wheel counts of a verification run. Results that are not about a wheel, such as a missing
 /// sdist, count only in `byRelease`.

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
 ///

@@ -13,21 +13,21 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.FindingPreviewLineSelector;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.QuickCheckResult;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.PolicyDecisionStatus;
-import org.asaman.proof.policy.VerificationPolicyDecision;
-import org.asaman.proof.policy.ViolationsByAcceptance;
-import org.asaman.proof.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.PolicyDecisionStatus;
+import org.asaman.proof.result.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.policy.ViolationsByAcceptance;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// A group of wheels from one release that have the same verification result and findings. Reports
 /// show the group as a single entry.

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.verify.GitRepositoryCheckResultJson;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.json.GitRepositoryCheckResultJson;
 
 /// Stores the results of comparing releases with their Git repositories in the server's database.
 record GitRepositoryCheckResultStore(SqlStatementRunner database) {

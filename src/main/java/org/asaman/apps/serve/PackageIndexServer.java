@@ -40,10 +40,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.policy.VerificationPolicy;
-import org.asaman.proof.verify.WheelVerificationResultJson;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
+import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// The HTTP server behind `asaman serve`. It proxies a package index for installers such as pip,
 /// and reports whether each wheel matches its source.

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// The verification status of a project's wheels, ordered from the newest version to the oldest.
 public record ProjectVerificationStatus(String name, List<WheelVerificationRow> wheels) {

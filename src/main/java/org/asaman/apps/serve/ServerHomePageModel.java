@@ -3,7 +3,7 @@ package org.asaman.apps.serve;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// The data shown on the server's home page.
 ///

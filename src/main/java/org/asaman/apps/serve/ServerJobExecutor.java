@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Verifies and builds wheels on behalf of the package index server.
 public interface ServerJobExecutor {

@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.result.DependencyToVerify;
 
 /// Lists and caches the files that the server offers for each project: the upstream index's files,
 /// plus locally built wheels.

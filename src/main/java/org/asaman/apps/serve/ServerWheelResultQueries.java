@@ -2,7 +2,7 @@ package org.asaman.apps.serve;
 
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// Queries the verification results of either the wheels that users requested, or the wheels that
 /// the server verified in advance.

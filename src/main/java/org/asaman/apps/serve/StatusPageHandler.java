@@ -23,10 +23,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.AttestationFolder;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.verify.WheelVerificationResultJson;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 

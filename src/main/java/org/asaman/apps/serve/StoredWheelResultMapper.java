@@ -6,12 +6,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.verify.GitRepositoryCheckResultJson;
-import org.asaman.proof.verify.WheelVerificationResultJson;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.GitRepositoryCheckResultJson;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.jdbi.v3.core.statement.StatementContext;
 
 /// Reads verification results from database rows.

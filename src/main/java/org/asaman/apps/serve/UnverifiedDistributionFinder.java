@@ -11,9 +11,9 @@ import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.VerificationPolicy;
-import org.asaman.proof.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// Finds the wheels and sdists of a project that do not pass the verification policy.
 ///

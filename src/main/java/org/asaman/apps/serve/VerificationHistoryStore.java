@@ -3,7 +3,7 @@ package org.asaman.apps.serve;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// Archives results that passed under an older version of the verification rules, and queues their
 /// wheels to be verified again.

@@ -12,13 +12,13 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.QuickCheckResult;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.verify.WheelVerificationResultJson;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
 
 /// Runs the worker threads that verify queued wheels. If a worker dies during a job, another worker
 /// picks up the wheel.

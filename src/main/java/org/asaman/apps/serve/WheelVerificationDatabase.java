@@ -21,10 +21,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 

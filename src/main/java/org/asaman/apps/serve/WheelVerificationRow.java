@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.proof.model.CheckNotRunResult;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.RebuildCheckResult;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// A database row with the queue state and verification result of a wheel, or of an sdist that the
 /// server must build.

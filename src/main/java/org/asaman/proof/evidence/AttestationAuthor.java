@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
-import org.asaman.proof.model.FindingType;
+import org.asaman.proof.result.FindingType;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The signing key, program and timestamp with which attestations are issued.

@@ -16,11 +16,11 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.TrustedBuilderVotes;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.recipe.RebuildRecipe;
-import org.asaman.proof.recipe.RebuiltWheelInfo;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
 /// A directory of signed attestations, with one `PROJECT/VERSION/WHEEL/` subdirectory per wheel.
 /// Any static web server can publish the directory unchanged.

@@ -30,7 +30,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.wheel.WheelMetadataReader;
-import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;

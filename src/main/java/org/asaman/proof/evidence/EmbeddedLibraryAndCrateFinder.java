@@ -31,8 +31,8 @@ import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.proof.compare.ElfSymbolAndStringComparer;
-import org.asaman.proof.tree.FileContentClassifier;
+import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Finds the native libraries and Rust crates inside a wheel, using the wheel's embedded SBOM, its
 /// locked build inputs and its files.

@@ -2,7 +2,7 @@ package org.asaman.proof.evidence;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 
 /// Converts the result of comparing a release with its git repository into key-value properties for
 /// attestations and SBOMs.

@@ -3,7 +3,7 @@ package org.asaman.proof.evidence;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.formats.sbom.SbomComponent;
-import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 
 /// A Python package that an SBOM lists: a wheel of the application, or a build tool.
 ///

@@ -9,7 +9,7 @@ import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// A wheel that an SBOM lists, with the build inputs named in its lock file or build record.
 ///

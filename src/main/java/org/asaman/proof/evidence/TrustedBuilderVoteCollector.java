@@ -31,12 +31,12 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.TrustedBuilderVotes;
-import org.asaman.proof.model.TrustedBuilderVotes.Vote;
-import org.asaman.proof.model.VerificationStrictness;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderVotes.Vote;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// Downloads the attestations that a project's trusted builders have signed for a wheel, and turns
 /// them into one vote per builder.

@@ -12,8 +12,8 @@ import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
 
 /// Decides which dependencies are unchanged since the baseline, the earlier lock file that
 /// `--since` names. A requirement without hashes is compared by version.

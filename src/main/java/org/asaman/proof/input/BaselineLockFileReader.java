@@ -42,9 +42,9 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.LoosenedVerificationSetting;
-import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
 
 /// Reads the earlier versions of the lock and requirements files for `verify --since`. If a file
 /// cannot be compared reliably, all of its dependencies count as new.

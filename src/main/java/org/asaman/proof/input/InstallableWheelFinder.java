@@ -28,8 +28,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.VerificationCoverage;
 
 /// Finds every wheel of a dependency that the lock file allows and that an installer could pick.
 ///

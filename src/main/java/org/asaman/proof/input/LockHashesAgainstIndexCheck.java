@@ -12,8 +12,8 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.VerificationCoverage;
 
 /// Checks that each locked hash of a dependency belongs to a file on the index, under the locked
 /// file name. Otherwise an installer could accept bytes that were never verified.

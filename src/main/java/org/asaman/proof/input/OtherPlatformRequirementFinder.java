@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.result.DependencyToVerify;
 
 /// Finds the requirements in a lock or requirements file that apply only to other platforms or
 /// Python versions.

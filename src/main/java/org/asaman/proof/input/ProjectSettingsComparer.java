@@ -24,9 +24,9 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.LoosenedVerificationSetting;
-import org.asaman.proof.model.LoosenedVerificationSetting.Kind;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.LoosenedVerificationSetting.Kind;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// Compares a project's current settings with its settings at the `--since` revision. Finds the
 /// settings that became less strict, and the packages that must be verified again.

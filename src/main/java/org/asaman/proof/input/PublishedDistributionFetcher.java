@@ -26,8 +26,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.WheelPublisherIdentity;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.WheelPublisherIdentity;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Looks up published wheels and their sdists on a package index, and downloads the wheels.
 public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexClient index) {

@@ -19,10 +19,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Collects the packages and files that an installer may install but that verification skipped,
 /// such as unselected dependency groups.

@@ -1,8 +1,8 @@
 package org.asaman.proof.input;
 
 import java.util.List;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of inspecting the output directories of `asaman sync`, as `asaman verify wheels`
 /// does.

@@ -7,12 +7,12 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// A file that an installer could install but asaman cannot verify. Either no configured index has
 /// the file, or it is a wheel with an invalid name.

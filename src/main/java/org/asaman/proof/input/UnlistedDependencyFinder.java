@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelMetadataReader;
-import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.result.DistributionFileId;
 
 /// Finds dependencies that wheels declare but the requirements files do not list. pip would install
 /// these dependencies although they were not verified.

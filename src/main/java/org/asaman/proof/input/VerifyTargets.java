@@ -19,11 +19,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// The files, packages and environments that the user asked to verify. [VerifyTargetsParser]
 /// creates the targets from the command line, and [VerifyTargetsResolver] adds the packages that

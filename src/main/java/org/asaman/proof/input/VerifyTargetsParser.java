@@ -26,12 +26,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Parses the arguments of `asaman verify` into [VerifyTargets], without contacting an index.
 public final class VerifyTargetsParser {

@@ -27,10 +27,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Expands the lock files and project names in [VerifyTargets] into the releases to verify.
 public final class VerifyTargetsResolver {

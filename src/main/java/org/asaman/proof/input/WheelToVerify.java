@@ -11,7 +11,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// A wheel to verify, identified by an index entry, a local file or a rebuild recipe.
 public sealed interface WheelToVerify {

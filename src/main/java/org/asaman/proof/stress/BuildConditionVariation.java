@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.proof.compare.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
 
 /// A build condition, such as the clock or locale, that is changed in a rebuild to test whether a
 /// wheel is reproducible.

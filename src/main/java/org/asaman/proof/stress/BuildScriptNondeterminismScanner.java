@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.compare.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
 
 /// Searches a project's top-level Python scripts, such as `setup.py`, for lines that may make the
 /// build non-reproducible.

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
-import org.asaman.proof.compare.BuildDifferenceCause;
-import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.result.ArchiveDifference;
 
 /// Finds out why a wheel is not reproducible, by searching for the smallest sets of build
 /// conditions that change the wheel.

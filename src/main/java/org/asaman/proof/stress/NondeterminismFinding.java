@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.BuildDifferenceCause;
-import org.asaman.proof.compare.BuildInputDifference;
-import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildInputDifference;
+import org.asaman.proof.result.ArchiveDifference;
 
 /// One cause of non-reproducibility, such as the time zone, and the resulting differences in the
 /// wheel.

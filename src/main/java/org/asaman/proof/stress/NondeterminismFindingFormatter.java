@@ -2,8 +2,8 @@ package org.asaman.proof.stress;
 
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Hint;
-import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.model.ArchiveDifference.Kind;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.ArchiveDifference.Kind;
 
 /// Formats the messages that explain why a wheel is not reproducible and how to fix the build.
 public final class NondeterminismFindingFormatter {

@@ -10,8 +10,8 @@ import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildRes
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.compare.ArchiveComparer;
-import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.compare.diff.ArchiveComparer;
+import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
 /// Compares the wheels from two builds of the same package.

@@ -18,10 +18,10 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.compare.BuildDifferenceCause;
-import org.asaman.proof.compare.BuildInputDifference;
-import org.asaman.proof.compare.BuildRecordInputComparer;
-import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildInputDifference;
+import org.asaman.proof.compare.diff.BuildRecordInputComparer;
+import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
 /// Checks whether each built wheel is reproducible by rebuilding it twice under different

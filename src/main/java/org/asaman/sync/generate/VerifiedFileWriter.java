@@ -31,7 +31,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.verified.OutputFormat;

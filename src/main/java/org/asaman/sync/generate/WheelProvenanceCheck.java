@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
-import org.asaman.proof.model.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderVotes;
 import org.asaman.sync.verified.VerifiedFile;
 
 /// Rejects a wheel that was built from other sources or tools than the locks pin, or that too few

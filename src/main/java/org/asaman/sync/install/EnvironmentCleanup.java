@@ -15,9 +15,9 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.VenvDifferences;
-import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.check.venv.VenvDifferences;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Removes the files that an interrupted install left in an environment.
 record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manifest) {

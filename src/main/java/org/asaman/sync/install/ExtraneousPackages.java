@@ -28,8 +28,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.check.installed.ProjectLockedPackages;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.ProjectLockedPackages;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// Decides whether to remove or keep the installed packages that this sync does not require.

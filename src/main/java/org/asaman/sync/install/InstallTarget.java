@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;

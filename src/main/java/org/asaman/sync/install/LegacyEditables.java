@@ -16,8 +16,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
 
 /// The editable installs that `setup.py develop` made in an environment. They have no `RECORD`.
 record LegacyEditables(Path site, List<EggLink> links) {

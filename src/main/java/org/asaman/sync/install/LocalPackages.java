@@ -19,9 +19,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.check.installed.InstalledFirstPartyProject;
-import org.asaman.proof.check.installed.VenvDifferences;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.InstalledFirstPartyProject;
+import org.asaman.proof.check.venv.VenvDifferences;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// The user's own projects, which are installed from local folders instead of from wheels.

@@ -19,7 +19,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.

@@ -10,7 +10,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.WheelFileHashes;
+import org.asaman.proof.check.venv.WheelFileHashes;
 import org.asaman.sync.read.WheelFile;
 
 /// Reads each wheel once for all steps of an install, and begins while others still download.

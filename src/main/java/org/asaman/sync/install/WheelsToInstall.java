@@ -30,8 +30,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.VenvDifferences;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.VenvDifferences;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.WheelFile;
 
 /// The wheels to install: one for each requirement that applies to the environment's Python.

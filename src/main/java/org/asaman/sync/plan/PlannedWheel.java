@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.SyncedWheelsToVerify;
-import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 

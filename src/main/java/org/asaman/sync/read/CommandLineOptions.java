@@ -25,7 +25,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.proof.check.venv.VirtualEnvironment;
 
 /// Decides which Pythons, platforms and `only-binary` packages a sync uses. The command line
 /// overrides the settings, which override files such as `.python-version`.

@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 

@@ -9,11 +9,11 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
 final class GeneratedFileErrors {

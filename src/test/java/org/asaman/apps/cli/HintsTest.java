@@ -39,10 +39,10 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
           mapFilesToCommands(
-              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|Program",
+              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|CommandLineRunner",
               ""),
           mapFilesToCommands("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
-          mapFilesToCommands("apps/serve/\\w+|Serve(Run|Command)", "serve"),
+          mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),
           mapFilesToCommands("sync/verify/\\w+", "verify"),
           mapFilesToCommands("asaman/sync/.+|PackageInstallFilter", "sync"),
           mapFilesToCommands("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
@@ -70,10 +70,10 @@ class HintsTest {
           mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
           mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
           mapFilesToCommands(
-              "Verifier|VenvToPublishedWheelsComparer|WheelsWithSameFindings|Cause|ResultAndFindingFormatter|AcceptFindingsOptions",
+              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|MismatchOrFailureCause|ResultAndFindingFormatter|AcceptFindingsOptions",
               "verify"),
           mapFilesToCommands(
-              "BaselineRevisionOption|Baseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "BaselineRevisionOption|BaselineRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));

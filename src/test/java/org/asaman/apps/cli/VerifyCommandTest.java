@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
 class FindingSeverityOrderTest {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.BuildDifferenceCause;
-import org.asaman.proof.model.FindingCategory;
-import org.asaman.proof.model.WheelMemberSource;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.WheelMemberSource;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -45,8 +45,8 @@ class HtmlReportFormatterTest {
                 WheelReproducibilityResult.Verdict.values(),
                 BuildDifferenceCause.values(),
                 WheelMemberSource.Kind.values(),
-                org.asaman.proof.compare.ArchiveSimilarityLevel.values(),
-                org.asaman.proof.model.WheelMatchLevel.values(),
+                org.asaman.proof.compare.diff.ArchiveSimilarityLevel.values(),
+                org.asaman.proof.result.WheelMatchLevel.values(),
                 Stream.of(FindingCategory.values()).filter(FindingCategory::isSevere).toArray())
             .flatMap(Stream::of);
     assertThat(enumValues)

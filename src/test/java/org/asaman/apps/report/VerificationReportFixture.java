@@ -3,14 +3,14 @@ package org.asaman.apps.report;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// Creates sample verification results and reports for tests, using the default
 /// [VerificationPolicy].

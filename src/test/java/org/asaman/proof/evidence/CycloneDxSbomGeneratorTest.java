@@ -18,7 +18,7 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.proof.compare.CompiledFileFixture;
+import org.asaman.proof.compare.diff.CompiledFileFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;

@@ -19,9 +19,9 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.policy.MultiProjectVerificationPolicy;
-import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.result.policy.MultiProjectVerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
 import picocli.CommandLine.Option;
 
 /// The `--accept` and `--reason` options, which let the user mark verification findings as accepted

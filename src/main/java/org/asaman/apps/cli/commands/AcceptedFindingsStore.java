@@ -17,8 +17,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.policy.MultiProjectVerificationPolicy;
-import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.MultiProjectVerificationPolicy;
+import org.asaman.proof.result.policy.VerificationPolicy;
 
 /// Reads and writes the files in which projects record the verification findings that they have
 /// accepted.

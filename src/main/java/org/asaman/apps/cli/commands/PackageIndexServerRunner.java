@@ -52,15 +52,15 @@ import org.asaman.proof.evidence.AttestationFolder;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
-import org.asaman.proof.model.DependencyToVerify;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.VerificationCoverage;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.policy.VerificationPolicy;
-import org.asaman.proof.verify.VerificationAttestationWriter;
-import org.asaman.proof.verify.VerifyOptions;
-import org.asaman.proof.verify.WheelVerificationResultJson;
-import org.asaman.proof.verify.WheelVerificationService;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.service.VerificationAttestationWriter;
+import org.asaman.proof.service.VerifyOptions;
+import org.asaman.proof.service.WheelVerificationService;
 
 /// Runs the package index server of `asaman serve`, and executes the verification and build jobs
 /// that the server queues.

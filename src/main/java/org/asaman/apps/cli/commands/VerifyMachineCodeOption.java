@@ -3,8 +3,8 @@ package org.asaman.apps.cli.commands;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import org.asaman.formats.problem.Hint;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import picocli.CommandLine.Option;
 
 /// The `--machine-code` option, which also verifies the compiled binaries in published wheels.

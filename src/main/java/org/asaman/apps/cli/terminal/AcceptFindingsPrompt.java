@@ -19,10 +19,10 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.policy.PolicyViolation;
-import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.result.policy.PolicyViolation;
 
 /// The interactive prompt of `asaman verify --accept`, which shows each package's findings and asks
 /// whether to accept them.

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.compare.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildDifferenceCause;
 import org.asaman.proof.stress.BuildScriptNondeterminismScanner;
 import org.asaman.proof.stress.NondeterminismFinding;
 import org.asaman.proof.stress.NondeterminismFindingFormatter;

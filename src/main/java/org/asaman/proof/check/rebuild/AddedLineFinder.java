@@ -7,9 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.proof.rules.FindingCollector;
-import org.asaman.proof.tree.FileContentClassifier;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Finds lines that a file has in the published wheel but not in the rebuilt wheel. Reads both
 /// files in full, because the archive diff is truncated.

@@ -13,17 +13,17 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelPublicationInfo;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.recipe.HermeticRebuildSettings;
-import org.asaman.proof.recipe.RebuildCompilerSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Produces a wheel's final verification result from the rebuild that matched the wheel best.
 /// Optionally verifies machine code, and checks that non-default build settings did not change the

@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 
 /// Detects whether a wheel was built with `asaman build --release --hermetic`, which uses a pinned
 /// toolchain, and recovers the settings of that build.

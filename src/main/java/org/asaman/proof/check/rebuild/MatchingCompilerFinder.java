@@ -19,15 +19,15 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.proof.machine.ElfEquivalenceResult;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.MachineCodeEquivalenceReport;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.ResultAndFindingFormatter;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.recipe.RebuildCompilerSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MachineCodeEquivalenceReport;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Rebuilds a wheel with compilers similar to the publisher's, until the rebuilt machine code is
 /// equivalent to the published code or no candidates remain.

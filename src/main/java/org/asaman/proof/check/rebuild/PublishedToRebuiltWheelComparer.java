@@ -10,15 +10,15 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.compare.ArchiveComparer;
-import org.asaman.proof.model.ByteForByteMatchStatus;
-import org.asaman.proof.model.FindingCategory;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
-import org.asaman.proof.rules.ArchiveMemberFindingFactory;
-import org.asaman.proof.same.WheelEquivalenceCheck;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.compare.diff.ArchiveComparer;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.ByteForByteMatchStatus;
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Compares rebuilt wheels with one published wheel.
 record PublishedToRebuiltWheelComparer(

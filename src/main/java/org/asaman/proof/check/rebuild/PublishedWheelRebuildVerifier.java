@@ -18,15 +18,15 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
-import org.asaman.proof.tree.ArchiveMemberPaths;
-import org.asaman.proof.tree.PathMappedFileTree;
-import org.asaman.proof.tree.SdistFileTree;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
 ///

@@ -15,13 +15,13 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.compare.ElfCompilerInfo;
-import org.asaman.proof.recipe.GccOptionAllowlist;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.RebuildCompilerSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
-import org.asaman.proof.rules.RebuiltMachineCodeRules;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.check.rules.RebuiltMachineCodeRules;
+import org.asaman.proof.compare.diff.ElfCompilerInfo;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.recipe.GccOptionAllowlist;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Guesses the compilers and options that a wheel's publisher used, from the traces left in the
 /// wheel's ELF binaries.

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings.SourceFileAttributes;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings.SourceFileAttributes;
 
 /// Guesses the publisher's umask and source file permissions from the permission bits in a wheel.
 record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdist) {

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.model.ByteForByteMatchStatus;
-import org.asaman.proof.model.FindingCategory;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.ByteForByteMatchStatus;
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///

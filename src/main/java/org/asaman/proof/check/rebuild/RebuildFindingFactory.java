@@ -11,16 +11,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.rules.ArchiveMemberFindingFactory;
-import org.asaman.proof.rules.FindingExcerptLoader;
-import org.asaman.proof.rules.HarmlessDifferenceRuleRegistry;
-import org.asaman.proof.same.WheelEquivalenceCheck.InstallMismatch;
-import org.asaman.proof.same.WheelEquivalenceCheck.MismatchKind;
+import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.FindingExcerptLoader;
+import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.InstallMismatch;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.MismatchKind;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Turns the mismatches between a published wheel and its rebuild into findings for the report.
 /// Mismatches known to be harmless become notes, and machine code is classified separately.

@@ -4,11 +4,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.proof.model.ArchiveDifference;
-import org.asaman.proof.model.FindingCategory;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Determines the likely reasons why a rebuilt wheel differs from the published wheel.
 record RebuildMismatchCauseFinder(

@@ -31,10 +31,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.RecipeGuess;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.recipe.HermeticRebuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.RebuildCompilerSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Searches for the recipe (Python version, build tools and settings) that best reproduces a
 /// published wheel.

@@ -22,10 +22,10 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings.FrontEnd;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 
 /// Guesses the tools and settings that a published wheel was built with. The first guess comes from
 /// the wheel's metadata, and later guesses from how earlier rebuilds differed.

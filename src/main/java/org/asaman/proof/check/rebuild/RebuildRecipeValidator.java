@@ -14,9 +14,9 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.recipe.HermeticRebuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Validates an untrusted recipe file, which lists the tools and settings for a rebuild. A recipe
 /// may only use tools and settings that asaman itself could have chosen for the same sdist.

@@ -1,7 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.List;
-import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// The tools and settings of one rebuild, and how the rebuilt wheel compares with the published
 /// wheel.

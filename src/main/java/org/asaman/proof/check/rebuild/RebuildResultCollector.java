@@ -10,15 +10,15 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.model.DistributionFileId;
-import org.asaman.proof.model.MismatchOrFailureCause;
-import org.asaman.proof.model.VerificationErrorClassification;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.model.WheelPublicationInfo;
-import org.asaman.proof.model.WheelToSdistStageResult;
-import org.asaman.proof.model.WheelVerificationResult;
-import org.asaman.proof.recipe.LocalRebuildSummary;
-import org.asaman.proof.recipe.RebuiltWheelInfo;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
 /// Collects information while one wheel is being rebuilt, so that the verification result includes
 /// it even if a later step fails.

@@ -11,12 +11,12 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.RebuildRecipe;
-import org.asaman.proof.rules.FindingCollector;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Checks that a rebuild with non-default settings installs the same files as the default build
 /// that pip would run. The settings are inferred from the untrusted published wheel, so they should

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.proof.compare.ElfCompilerInfo;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.rules.FindingCollector;
-import org.asaman.proof.rules.RebuiltMachineCodeRules;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.rules.RebuiltMachineCodeRules;
+import org.asaman.proof.compare.diff.ElfCompilerInfo;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Selects the cutoff date for resolving Rust crates when a project has no `Cargo.lock`. Versions
 /// are never taken from the published binary, because a publisher could then bring in an old

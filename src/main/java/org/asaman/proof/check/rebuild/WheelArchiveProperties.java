@@ -24,7 +24,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelMetadataReader;
-import org.asaman.proof.tree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// A wheel's file hashes, and the archive details that reveal how the wheel was built. The wheel is
 /// not validated, so inconsistent wheels can be compared too.

@@ -10,9 +10,9 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.model.WheelMatchLevel;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
 
 /// Compares two wheels that are already in the cache, without running a build.
 public final class WheelByDigestComparer {

@@ -7,7 +7,7 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.RecipeGuess;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 
 /// The inputs shared by all attempts to rebuild one published wheel.
 record WheelRebuildContext(

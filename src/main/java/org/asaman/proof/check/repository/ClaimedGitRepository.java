@@ -12,8 +12,8 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
-import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// A Git repository that a release is claimed to come from, and the source of that claim, such as
 /// the package metadata.

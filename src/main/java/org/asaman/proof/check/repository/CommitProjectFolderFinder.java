@@ -10,11 +10,11 @@ import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
-import org.asaman.proof.tree.ArchiveMemberPaths;
-import org.asaman.proof.tree.CommitFileTree;
-import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.result.FileExecutionRisk;
 
 /// Finds the directories in a Git commit whose build configuration, such as `pyproject.toml`,
 /// declares a release's project name.

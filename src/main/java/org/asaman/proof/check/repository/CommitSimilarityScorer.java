@@ -16,10 +16,10 @@ import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
-import org.asaman.proof.tree.ArchiveMemberPaths;
-import org.asaman.proof.tree.FileTree;
-import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 
 /// Scores how closely a Git commit matches a release's files, using only paths and Git object IDs.
 /// The score selects the commit to compare in full, and proves nothing by itself.

@@ -27,14 +27,14 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
-import org.asaman.proof.check.source.ReleaseToCommitComparer;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
-import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
-import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryUrlSource;
-import org.asaman.proof.model.GitRepositoryCheckResult.SourceRevision;
-import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
+import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 
 /// Finds the Git repository and commit that a release comes from, and compares the release's files
 /// with that commit.

@@ -9,8 +9,8 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
-import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Detects a release tag that has moved since asaman first saw it. The original commit stays in the
 /// cache, so running the check again cannot hide the move.

@@ -31,10 +31,10 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.GitRepositoryCheckResult;
-import org.asaman.proof.model.GitRepositoryCheckResult.ProblemReason;
-import org.asaman.proof.model.GitRepositoryCheckResult.RepositoryProblem;
-import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
+import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Detects a release that names a different Git repository than earlier releases did, which can
 /// indicate an account takeover.

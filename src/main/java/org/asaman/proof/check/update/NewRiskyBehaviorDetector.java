@@ -15,14 +15,14 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.model.FindingFingerprint;
-import org.asaman.proof.model.FindingHeadlineDetail;
-import org.asaman.proof.model.FindingType;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.rules.FindingCollector;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Detects risky behavior that an update adds to a package, such as a new dependency or code that
 /// runs at startup. The findings call for a review, but do not prove an attack.

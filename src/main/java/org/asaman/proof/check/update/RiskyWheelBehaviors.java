@@ -10,13 +10,13 @@ import java.util.stream.IntStream;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.compare.ElfSymbolAndStringComparer;
-import org.asaman.proof.model.FileExecutionRisk;
-import org.asaman.proof.project.DeclaredRequirement;
-import org.asaman.proof.rules.DeclaredMachineCodeRule;
-import org.asaman.proof.tree.ArchiveMemberPaths;
-import org.asaman.proof.tree.FileContentClassifier;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.check.rules.DeclaredMachineCodeRule;
+import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
 
 /// The risky capabilities of a wheel that static inspection can find, such as entry points and
 /// native network calls. A careful attacker can evade this inspection.

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.proof.recipe.PublisherBuildSettings;
-import org.asaman.proof.recipe.PublisherBuildSettings.SourceFileAttributes;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings.SourceFileAttributes;
 import org.junit.jupiter.api.Test;
 
 final class PublisherUmaskGuesserTest {

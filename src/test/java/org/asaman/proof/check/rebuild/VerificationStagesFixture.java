@@ -21,14 +21,14 @@ import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.content.WheelToSdistComparer;
-import org.asaman.proof.check.source.ReleaseToCommitComparer;
-import org.asaman.proof.check.source.ReleaseToCommitComparerFixture;
-import org.asaman.proof.model.VerificationFinding;
-import org.asaman.proof.project.StaticallyAnalyzedProject;
-import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
-import org.asaman.proof.tree.SdistFileTree;
-import org.asaman.proof.tree.WheelFileTree;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
+import org.asaman.proof.check.commit.ReleaseToCommitComparerFixture;
+import org.asaman.proof.check.quick.WheelToSdistComparer;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.VerificationFinding;
 
 /// Runs the verification stages (commit comparison, quick check, rebuild comparison) on the test
 /// package `demo` 1.0. File contents are ISO-8859-1 strings, one character per byte.

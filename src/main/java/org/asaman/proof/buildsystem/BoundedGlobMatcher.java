@@ -1,0 +1,104 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.BitSet;
+import java.util.List;
+
+/// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`. Backtracking is bounded, because
+/// both the pattern and the path are untrusted.
+record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workBudget) {
+  static boolean containsWildcard(String text) {
+    return text.chars()
+        .anyMatch(character -> character == '*' || character == '?' || character == '[');
+  }
+
+  boolean matches(String path) {
+    return findMatchingDepths(path).get(path.split("/").length);
+  }
+
+  /// Returns true if the glob matches the path or one of its parent directories.
+  boolean matchesPathOrAncestor(String path) {
+    return findMatchingDepths(path).nextSetBit(1) > 0;
+  }
+
+  /// Returns a set in which bit `n` is set if the glob matches the first `n` segments of the path.
+  /// A trailing `**` must match at least one segment.
+  BitSet findMatchingDepths(String path) {
+    String[] pathSegments = path.split("/");
+    BitSet depths = new BitSet();
+    depths.set(0);
+    for (int i = 0; i < segments.size() && !depths.isEmpty(); i++) {
+      BitSet nextDepths = new BitSet();
+      if (segments.get(i).equals("**")) {
+        nextDepths.set(
+            depths.nextSetBit(0) + (i == segments.size() - 1 ? 1 : 0), pathSegments.length + 1);
+      } else {
+        for (int depth = depths.nextSetBit(0);
+            depth >= 0 && depth < pathSegments.length;
+            depth = depths.nextSetBit(depth + 1)) {
+          nextDepths.set(depth + 1, fnmatch(segments.get(i), pathSegments[depth], workBudget));
+        }
+      }
+      workBudget.consumeSteps(20);
+      depths = nextDepths;
+    }
+    return depths;
+  }
+
+  /// Matches text like Python's `fnmatch`, where `*` also matches a slash.
+  static boolean fnmatch(String pattern, String text, TrackingProjectFileReader workBudget) {
+    int patternIndex = 0;
+    int indexAfterStar = -1;
+    int retryTextIndex = 0;
+    for (int i = 0; i < text.length(); ) {
+      workBudget.consumeSteps(1);
+      if (pattern.startsWith("*", patternIndex)) {
+        indexAfterStar = ++patternIndex;
+        retryTextIndex = i;
+        continue;
+      }
+      int nextPatternIndex =
+          patternIndex < pattern.length()
+              ? matchCharacter(pattern, patternIndex, text.charAt(i), workBudget)
+              : -1;
+      if (nextPatternIndex >= 0) {
+        patternIndex = nextPatternIndex;
+        i++;
+      } else if (indexAfterStar < 0) {
+        return false;
+      } else {
+        patternIndex = indexAfterStar;
+        i = ++retryTextIndex;
+      }
+    }
+    workBudget.consumeSteps(pattern.length() - patternIndex);
+    return pattern.substring(patternIndex).replace("*", "").isEmpty();
+  }
+
+  /// Matches one character against the pattern element at `patternIndex`. Returns the index of the
+  /// next element, or -1 if the character does not match.
+  private static int matchCharacter(
+      String pattern, int patternIndex, char character, TrackingProjectFileReader workBudget) {
+    char patternChar = pattern.charAt(patternIndex);
+    if (patternChar == '\\' && patternIndex + 1 < pattern.length()) {
+      return pattern.charAt(patternIndex + 1) == character ? patternIndex + 2 : -1;
+    }
+    if (patternChar != '[') {
+      return patternChar == '?' || patternChar == character ? patternIndex + 1 : -1;
+    }
+    workBudget.consumeSteps(pattern.length());
+    boolean isNegated = pattern.startsWith("!", patternIndex + 1);
+    int classStart = patternIndex + (isNegated ? 2 : 1);
+    int classEnd = pattern.indexOf(']', classStart + 1);
+    if (classEnd < 0) {
+      return character == '[' ? patternIndex + 1 : -1;
+    }
+    boolean isInClass = false;
+    int i = classStart;
+    while (i < classEnd) {
+      int rangeEnd = i + 2 < classEnd && pattern.charAt(i + 1) == '-' ? i + 2 : i;
+      isInClass |= pattern.charAt(i) <= character && character <= pattern.charAt(rangeEnd);
+      i = rangeEnd + 1;
+    }
+    return isInClass != isNegated ? classEnd + 1 : -1;
+  }
+}

@@ -1,0 +1,70 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+
+/// The inputs and outputs of a [BuildBackendSimulator].
+///
+/// @param backendModule the top-level module of `build-backend`, such as `hatchling`
+/// @param predictedContents the predicted wheel contents, which the simulator fills in
+record BuildSimulationContext(
+    TrackingProjectFileReader projectFiles,
+    TomlTableReader pyproject,
+    String backendModule,
+    Set<String> buildRequirementNames,
+    PredictedWheelContents predictedContents,
+    ProjectBuildScripts buildScripts) {
+  /// Returns the project name as written in `pyproject.toml`, falling back to the name of the
+  /// release.
+  String projectName() {
+    return pyproject
+        .tableAt("project")
+        .optionalString("name")
+        .orElse(projectFiles.release.name().value());
+  }
+
+  BuildSimulationContext withFiles(FileTree files) {
+    return new BuildSimulationContext(
+        new TrackingProjectFileReader(files, projectFiles.release),
+        pyproject,
+        backendModule,
+        buildRequirementNames,
+        predictedContents,
+        buildScripts);
+  }
+
+  /// Returns the project name as a module name, such as `foo_bar` for `Foo-Bar`.
+  String moduleName() {
+    return ProjectName.normalize(projectName()).replace('-', '_');
+  }
+
+  /// Adds the file or directory at `sourcePath` to the predicted wheel at `wheelPath`, skipping
+  /// files that the filter rejects.
+  void addFilesToWheel(String sourcePath, String wheelPath, Predicate<String> fileFilter) {
+    String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
+    projectFiles.listFiles(normalizedSource).stream()
+        .filter(fileFilter)
+        .forEach(path ->
+            predictedContents.addFile(
+                wheelPath + "/" + path.substring(normalizedSource.length()), path));
+  }
+
+  /// Returns the path of the named package or single-file module, searching the project root and
+  /// then `src`.
+  Optional<String> findModule(String name) {
+    return Stream.of(name, name + ".py", "src/" + name, "src/" + name + ".py")
+        .filter(path ->
+            path.endsWith(".py") ? projectFiles.hasFile(path) : projectFiles.hasDirectory(path))
+        .findFirst();
+  }
+
+  static boolean isBytecode(String path) {
+    return path.endsWith(".pyc") || ("/" + path).contains("/__pycache__/");
+  }
+}

@@ -1,0 +1,61 @@
+package org.asaman.proof.buildsystem;
+
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+
+/// Maps the files of a commit to their paths in the sdist, for backends that relocate files when
+/// building an sdist (hatchling and maturin).
+public final class CommitToSdistPathMapper {
+  private static final int MAX_FORCE_INCLUDE_ENTRIES = 200;
+
+  private CommitToSdistPathMapper() {}
+
+  public static void remapCommitPaths(CommitFileTree commit, SdistFileTree sdist) {
+    TomlTableReader pyproject = readTomlOrEmpty(commit, "pyproject.toml");
+    String backend = pyproject.tableAt("build-system").optionalString("build-backend").orElse("");
+    if (backend.startsWith("hatchling")) {
+      TomlTableReader buildSettings =
+          HatchlingBackendSimulator.readHatchSection(
+              readTomlOrEmpty(commit, "hatch.toml"), pyproject, "build");
+      (buildSettings.tableAt("targets.sdist").has("force-include")
+              ? buildSettings.tableAt("targets.sdist")
+              : buildSettings)
+          .tableAt("force-include").toStringMap().entrySet().stream()
+              .limit(MAX_FORCE_INCLUDE_ENTRIES)
+              .forEach(entry -> commit.includeAtPath(entry.getKey(), entry.getValue()));
+    } else if (backend.startsWith("maturin")) {
+      // The root of a maturin sdist is the directory that contains all crates. Find that directory
+      // by comparing the `Cargo.toml` paths in the commit and the sdist.
+      String commitManifestPath =
+          ArchiveMemberPaths.join(
+              commit.projectDirectory(),
+              MaturinBackendSimulator.findConfiguredManifestPath(pyproject).orElse("Cargo.toml"));
+      String sdistManifestPath =
+          MaturinBackendSimulator.findConfiguredManifestPath(
+                  readTomlOrEmpty(sdist, "pyproject.toml"))
+              .orElse("Cargo.toml");
+      ArchiveMemberPaths.ancestorDirectories(commit.projectDirectory()).stream()
+          .filter(sdistRoot ->
+              commitManifestPath.equals(
+                  sdistRoot + ArchiveMemberPaths.normalize(sdistManifestPath)))
+          .findFirst()
+          .ifPresent(sdistRoot ->
+              commit.moveRootTo(sdistRoot, path -> !path.matches("Cargo\\.(toml|lock)|.*\\.rs")));
+    }
+  }
+
+  /// Parses a TOML file, returning an empty table if the file is malformed. The syntax error is
+  /// reported later, when the project is analyzed.
+  private static TomlTableReader readTomlOrEmpty(FileTree files, String path) {
+    String text = files.readText(path);
+    try {
+      return TomlTableReader.parse(path, text);
+    } catch (AsamanException _) {
+      return TomlTableReader.parse(path, "");
+    }
+  }
+}

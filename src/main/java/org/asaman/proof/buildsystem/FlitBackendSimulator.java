@@ -1,0 +1,83 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+
+/// Predicts the wheel that flit builds: one complete module or package, plus an optional directory
+/// of external data.
+final class FlitBackendSimulator implements BuildBackendSimulator {
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    TomlTableReader flitSettings = context.pyproject().tableAt("tool.flit");
+    TomlTableReader legacyMetadata = flitSettings.tableAt("metadata");
+    String defaultModuleName =
+        context.projectName().replaceFirst("-stubs$", "").replace('-', '_')
+            + (context.projectName().endsWith("-stubs") ? "-stubs" : "");
+    String modulePath =
+        flitSettings
+            .tableAt("module")
+            .optionalString("name")
+            .or(() -> legacyMetadata.optionalString("module"))
+            .orElse(defaultModuleName)
+            .replace('.', '/');
+    context
+        .findModule(modulePath)
+        .ifPresent(path ->
+            context.addFilesToWheel(
+                path,
+                modulePath + (path.endsWith(".py") ? ".py" : ""),
+                file -> !BuildSimulationContext.isBytecode(file)));
+    flitSettings
+        .tableAt("external-data")
+        .optionalString("directory")
+        .ifPresent(dataDirectory ->
+            context.addFilesToWheel(
+                dataDirectory, ".data/data", file -> !file.contains("/__pycache__/")));
+    List<BoundedGlobMatcher> sdistExcludes =
+        flitSettings.tableAt("sdist").strings("exclude").stream()
+            .map(projectFiles::compileGlob)
+            .toList();
+    context.predictedContents().sdistOmissionFilter =
+        path -> sdistExcludes.stream().anyMatch(glob -> glob.matchesPathOrAncestor(path));
+
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(),
+        new DeclaredProjectMetadata(
+            legacyMetadata
+                .optionalString("dist-name")
+                .or(() -> legacyMetadata.optionalString("module")),
+            Optional.empty(),
+            legacyMetadata
+                .optionalString("requires-python")
+                .flatMap(DeclaredRequirement::tryParseSpecifiers),
+            PartiallyKnownList.of(
+                Stream.of(
+                        legacyMetadata.strings("requires").stream().map(DeclaredRequirement::parse),
+                        legacyMetadata.strings("dev-requires").stream()
+                            .map(line -> DeclaredRequirement.parse(line).forExtra("dev")),
+                        DeclaredRequirement.parseExtrasTable(
+                            legacyMetadata.tableAt("requires-extra")))
+                    .flatMap(Function.identity())
+                    .toList()),
+            PartiallyKnownList.of(
+                Stream.of(
+                        EntryPoints.toLines(
+                            "console_scripts", flitSettings.tableAt("scripts").toStringMap()),
+                        EntryPoints.toLines(flitSettings.tableAt("entrypoints")),
+                        EntryPoints.parseLeniently(
+                            projectFiles.readText(
+                                legacyMetadata
+                                    .optionalString("entry-points-file")
+                                    .orElse("entry_points.txt"))))
+                    .flatMap(Function.identity())
+                    .toList())));
+  }
+}

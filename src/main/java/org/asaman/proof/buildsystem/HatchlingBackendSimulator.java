@@ -1,0 +1,194 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Predicts the wheel that hatchling builds, from `[tool.hatch]`, `hatch.toml`, `.gitignore` and
+/// `.hgignore`.
+final class HatchlingBackendSimulator implements BuildBackendSimulator {
+  /// The hatch hooks that only write a version file or the package description.
+  private static final Set<String> METADATA_ONLY_HOOKS =
+      Set.of(
+          "vcs", "version", "fancy-pypi-readme", "docstring-description", "versioningit-onbuild");
+
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TomlTableReader hatchToml = context.projectFiles().readToml("hatch.toml");
+    TomlTableReader buildSettings = readHatchSection(hatchToml, context.pyproject(), "build");
+    HatchlingFileSelector wheelSelector =
+        new HatchlingFileSelector(context, buildSettings, "wheel", false);
+    PredictedWheelContents predictedContents = context.predictedContents();
+    Map<String, String> selectedFiles = wheelSelector.selectFiles();
+    selectedFiles.forEach(predictedContents::addFile);
+    if (wheelSelector.hasNegatedExcludes()) {
+      new HatchlingFileSelector(context, buildSettings, "wheel", true)
+          .selectFiles()
+          .forEach((path, source) ->
+              predictedContents.addFile(
+                  path, source, PredictedWheelContents.ExpectedPresence.OPTIONAL));
+    }
+    if (context.projectFiles().tree instanceof SdistFileTree
+        && Stream.of("sources", "packages").noneMatch(buildSettings.tableAt("targets.sdist")::has)
+        && selectedFiles.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
+      addFilesFromOriginalLayout(context, buildSettings, wheelSelector);
+    }
+    Map.of(
+            "shared-data",
+            ".data/data/",
+            "shared-scripts",
+            ".data/scripts/",
+            "extra-metadata",
+            ".dist-info/extra_metadata/")
+        .forEach((key, wheelDirectory) ->
+            wheelSelector
+                .selectExplicitPaths(buildSettings.tableAt("targets.wheel." + key).toStringMap())
+                .forEach(
+                    (path, source) -> predictedContents.addFile(wheelDirectory + path, source)));
+    Supplier<Set<String>> sdistFiles =
+        new Lazy<>(() ->
+            new HashSet<>(
+                new HatchlingFileSelector(context, buildSettings, "sdist", false)
+                    .selectFiles()
+                    .values()));
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
+    for (TomlTableReader buildHooks :
+        List.of(buildSettings.tableAt("hooks"), buildSettings.tableAt("targets.wheel.hooks"))) {
+      buildHooks.keys().forEach(name -> hook(context, name, buildHooks.table(name)));
+    }
+    predictedContents.versionFiles.stream()
+        .filter(context.projectFiles()::hasFile)
+        .forEach(path ->
+            predictedContents.addFile(
+                wheelSelector.toArchivePath(path),
+                path,
+                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+    List.copyOf(predictedContents.versionFiles)
+        .forEach(path -> predictedContents.versionFiles.add(wheelSelector.toArchivePath(path)));
+    if (predictedContents.isIncomplete()) {
+      if (predictedContents.files().isEmpty()) {
+        ConventionalPackageLayout.addDiscoveredPackages(context);
+      }
+      predictedContents.addOptionalPackageFiles(
+          context.projectFiles(), path -> !wheelSelector.isExplicitlyExcluded(path));
+    }
+    TomlTableReader metadataHooks =
+        readHatchSection(hatchToml, context.pyproject(), "metadata").tableAt("hooks");
+    if (metadataHooks.has("custom")) {
+      context
+          .buildScripts()
+          .addEntryScript(
+              metadataHooks.tableAt("custom").optionalString("path").orElse("hatch_build.py"));
+    }
+    DeclaredProjectMetadata metadata =
+        DeclaredProjectMetadata.fromPyproject(
+            context.pyproject(),
+            DeclaredProjectMetadata.UNKNOWN.withAdditional(
+                readRequirementsTxtHook(context, metadataHooks.tableAt("requirements_txt")),
+                PartiallyKnownList.unknown()));
+    // A build hook that mentions `dependencies` may add requirements, so mark the requirement list
+    // as incomplete.
+    return context.buildScripts().hasStringLiteral("dependencies")
+        ? metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()))
+        : metadata;
+  }
+
+  /// Predicts the wheel contents from the layout that the project had before the sdist was built.
+  ///
+  /// Hatch's global `sources` and `packages` options also relocate files in the sdist. A build from
+  /// such an sdist misses those files, so the published wheel must come from the original layout.
+  private static void addFilesFromOriginalLayout(
+      BuildSimulationContext context,
+      TomlTableReader buildSettings,
+      HatchlingFileSelector wheelSelector) {
+    FileTree sdist = context.projectFiles().tree;
+    TreeMap<String, String> sdistPathByOriginalPath =
+        new TreeMap<>(
+            new HatchlingFileSelector(context, buildSettings, "sdist", false)
+                .findRelocatedFiles(wheelSelector));
+    sdist.paths().forEach(path -> sdistPathByOriginalPath.put(path, path));
+    PathMappedFileTree originalLayout = new PathMappedFileTree(sdist, sdistPathByOriginalPath);
+    new HatchlingFileSelector(context.withFiles(originalLayout), buildSettings, "wheel", false)
+        .selectFiles()
+        .forEach((path, source) -> {
+          if (!FileExecutionRisk.runsAtPythonStartup(path)) {
+            context.predictedContents().addFile(path, originalLayout.originalPath(source));
+          }
+        });
+  }
+
+  /// Returns the named section of `hatch.toml`, falling back to the same section under
+  /// `[tool.hatch]` in `pyproject.toml`.
+  static TomlTableReader readHatchSection(
+      TomlTableReader hatchToml, TomlTableReader pyproject, String name) {
+    return (hatchToml.has(name) ? hatchToml : pyproject.tableAt("tool.hatch")).tableAt(name);
+  }
+
+  private static void hook(BuildSimulationContext context, String name, TomlTableReader hook) {
+    PredictedWheelContents predictedContents = context.predictedContents();
+    if (METADATA_ONLY_HOOKS.contains(name)) {
+      hook.optionalString(name.equals("version") ? "path" : "version-file")
+          .map(ArchiveMemberPaths::normalize)
+          .ifPresent(predictedContents.versionFiles::add);
+      if (name.equals("vcs")) {
+        predictedContents.addVersionTemplate(
+            hook.optionalString("version-file"), hook.optionalString("template"));
+      }
+      return;
+    }
+    predictedContents.markIncomplete();
+    context.buildScripts().addPlugin(name);
+    if (name.equals("mypyc")) {
+      predictedContents.compileTargets.usesMypyc = true;
+      GitignorePatterns includePatterns =
+          GitignorePatterns.parse(hook.strings("include").stream(), context.projectFiles());
+      GitignorePatterns excludePatterns =
+          GitignorePatterns.parse(hook.strings("exclude").stream(), context.projectFiles());
+      predictedContents
+          .files()
+          .forEach((path, entry) ->
+              ArchiveMemberPaths.toModulePath(path)
+                  .filter(_ ->
+                      (includePatterns.rules().isEmpty()
+                              || includePatterns.matches(entry.sourcePath()))
+                          && !excludePatterns.matches(entry.sourcePath()))
+                  .ifPresent(predictedContents.compileTargets.compiledPythonModules::add));
+      return;
+    }
+    if (name.equals("custom")) {
+      context.buildScripts().addEntryScript(hook.optionalString("path").orElse("hatch_build.py"));
+    }
+    predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
+  }
+
+  /// Reads the requirements from the files configured for the hatch-requirements-txt plugin.
+  private static PartiallyKnownList<DeclaredRequirement> readRequirementsTxtHook(
+      BuildSimulationContext context, TomlTableReader hookSettings) {
+    Function<String, Stream<DeclaredRequirement>> requirementsReader =
+        file -> DeclaredRequirement.parseRequirementsFile(context.projectFiles().readText(file));
+    return PartiallyKnownList.of(
+        Stream.concat(
+                Stream.concat(
+                        hookSettings.strings("files").stream(),
+                        hookSettings.stringOrStrings("filename").stream())
+                    .flatMap(requirementsReader),
+                DeclaredRequirement.parseExtrasTable(
+                    hookSettings.tableAt("optional-dependencies"), requirementsReader))
+            .toList());
+  }
+}

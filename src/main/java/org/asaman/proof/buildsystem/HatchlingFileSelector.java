@@ -1,0 +1,279 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Selects the files that hatchling includes in a build target (wheel or sdist). A target-specific
+/// option overrides the global option of the same name.
+final class HatchlingFileSelector {
+  private static final Pattern ALWAYS_EXCLUDED_PATTERN =
+      Pattern.compile(
+          "(^|/)((__pycache__|\\.(venv|git|hg|hatch|tox|nox|ruff_cache|pytest_cache|mypy_cache|pixi))/|\\.(DS_Store|git)$)");
+
+  private final TrackingProjectFileReader projectFiles;
+  private final TomlTableReader globalSettings;
+  private final TomlTableReader targetSettings;
+  private final List<String> packages;
+  private final List<String> onlyIncludePaths;
+  private final boolean packageDetectionFailed;
+  private final boolean includeVersionDependentFiles;
+  private final GitignorePatterns includePatterns;
+  private final GitignorePatterns excludePatterns;
+  private final GitignorePatterns explicitExcludePatterns;
+  private final GitignorePatterns artifactPatterns;
+  private final Map<String, String> prefixRewrites = new HashMap<>();
+  private final Set<String> forceIncludedPaths = new HashSet<>();
+
+  /// Creates a file selector for one hatch build target.
+  ///
+  /// @param targetName `wheel` or `sdist`
+  /// @param includeVersionDependentFiles true to also select files that only some versions of
+  ///   hatchling's `pathspec` library include
+  HatchlingFileSelector(
+      BuildSimulationContext context,
+      TomlTableReader settings,
+      String targetName,
+      boolean includeVersionDependentFiles) {
+    this.includeVersionDependentFiles = includeVersionDependentFiles;
+    projectFiles = context.projectFiles();
+    globalSettings = settings;
+    targetSettings = settings.tableAt("targets." + targetName);
+    boolean shouldDetectPackage =
+        targetName.equals("wheel")
+            && Stream.of("include", "packages", "only-include")
+                .allMatch(key -> readListOption(key).isEmpty());
+    List<String> detectedPackages =
+        shouldDetectPackage ? detectDefaultPackage(context).stream().toList() : List.of();
+    packageDetectionFailed = shouldDetectPackage && detectedPackages.isEmpty();
+    packages =
+        (shouldDetectPackage ? detectedPackages : readListOption("packages"))
+            .stream().map(ArchiveMemberPaths::normalize).toList();
+    onlyIncludePaths =
+        readListOption("only-include").isEmpty() ? packages : readListOption("only-include");
+    includePatterns = GitignorePatterns.parse(readListOption("include").stream(), projectFiles);
+    explicitExcludePatterns =
+        GitignorePatterns.parse(readListOption("exclude").stream(), projectFiles);
+    excludePatterns =
+        GitignorePatterns.parse(
+            Stream.of(
+                    Stream.of("*.py[cdo]", "/dist"),
+                    readVcsIgnorePatterns(),
+                    readListOption("exclude").stream())
+                .flatMap(Function.identity()),
+            projectFiles);
+    artifactPatterns = GitignorePatterns.parse(readListOption("artifacts").stream(), projectFiles);
+    if (findTableForOption("sources").isTable("sources")) {
+      readMapOption("sources").forEach(this::addPrefixRewrite);
+    } else {
+      readListOption("sources").forEach(sourcePrefix -> addPrefixRewrite(sourcePrefix, ""));
+    }
+    packages.stream()
+        .filter(path -> path.contains("/") && !prefixRewrites.containsKey(path + "/"))
+        .forEach(path -> prefixRewrites.put(ArchiveMemberPaths.parentDirectory(path), ""));
+    readMapOption("force-include")
+        .keySet()
+        .forEach(
+            source -> forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source))));
+  }
+
+  /// Registers a path rewrite from hatch's `sources` option. The prefix `.` is ignored unless `.`
+  /// is explicitly included, because only then do hatchling's paths start with `./`.
+  private void addPrefixRewrite(String sourcePrefix, String targetPrefix) {
+    if (!sourcePrefix.matches("\\./?")
+        || onlyIncludePaths.stream().map(ArchiveMemberPaths::normalize).anyMatch(String::isEmpty)) {
+      prefixRewrites.put(
+          ArchiveMemberPaths.toDirectoryPath(sourcePrefix),
+          ArchiveMemberPaths.toDirectoryPath(targetPrefix));
+    }
+  }
+
+  private TomlTableReader findTableForOption(String key) {
+    return targetSettings.has(key) ? targetSettings : globalSettings;
+  }
+
+  private List<String> readListOption(String key) {
+    return findTableForOption(key).strings(key);
+  }
+
+  private Map<String, String> readMapOption(String key) {
+    return findTableForOption(key).tableAt(key).toStringMap();
+  }
+
+  private boolean isOptionEnabled(String key) {
+    return findTableForOption(key).isTrue(key);
+  }
+
+  private Stream<String> readVcsIgnorePatterns() {
+    return isOptionEnabled("ignore-vcs")
+        ? Stream.empty()
+        : Stream.concat(
+            projectFiles.readText(".gitignore").lines(),
+            Stream.of(("\n" + projectFiles.readText(".hgignore")).split("\nsyntax: "))
+                .filter(section -> section.startsWith("glob\n"))
+                .flatMap(section -> section.lines().skip(1)));
+  }
+
+  private Optional<String> detectDefaultPackage(BuildSimulationContext context) {
+    for (String name :
+        List.of(context.projectName().replaceAll("[^\\w.]+", "_"), context.moduleName())) {
+      List<String> namespaceInitFiles = projectFiles.globFiles("*/" + name + "/__init__.py", false);
+      Optional<String> packagePath =
+          Stream.of(name, "src/" + name)
+              .filter(path -> projectFiles.hasFile(path + "/__init__.py"))
+              .findFirst()
+              .or(() -> Optional.of(name + ".py").filter(projectFiles::hasFile))
+              .or(() ->
+                  namespaceInitFiles.stream()
+                      .filter(_ -> namespaceInitFiles.size() == 1)
+                      .map(ArchiveMemberPaths::topLevelDirectory)
+                      .findFirst());
+      if (packagePath.isPresent()) {
+        return packagePath;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the selected files as a map from archive path to source path.
+  Map<String, String> selectFiles() {
+    Map<String, String> files = new TreeMap<>();
+    if (onlyIncludePaths.isEmpty()) {
+      projectFiles.listFiles("").stream()
+          .filter(path ->
+              !ALWAYS_EXCLUDED_PATTERN.matcher(path).find()
+                  && !forceIncludedPaths.contains(toArchivePath(path))
+                  && shouldInclude(path, path, false))
+          .filter(path ->
+              ArchiveMemberPaths.ancestorDirectories(path).stream()
+                  .noneMatch(parentDirectory ->
+                      !parentDirectory.isEmpty()
+                          && (forceIncludedPaths.contains(
+                                  ArchiveMemberPaths.normalize(parentDirectory))
+                              || (isOptionEnabled("skip-excluded-dirs")
+                                  && excludePatterns.matches(parentDirectory)))))
+          .forEach(path -> files.put(toArchivePath(path), path));
+    }
+    onlyIncludePaths.forEach(path -> files.putAll(selectExplicitPaths(Map.of(path, path))));
+    readMapOption("force-include")
+        .forEach((sourcePrefix, targetPrefix) ->
+            visitFiles(
+                sourcePrefix,
+                targetPrefix,
+                (path, source) -> {
+                  if (projectFiles.hasFile(sourcePrefix)
+                      || !forceIncludedPaths.contains(toArchivePath(path))) {
+                    files.put(toArchivePath(path), source);
+                  }
+                }));
+    return files;
+  }
+
+  Map<String, String> selectExplicitPaths(Map<String, String> targetsBySource) {
+    Map<String, String> files = new TreeMap<>();
+    targetsBySource.forEach((sourcePrefix, targetPrefix) ->
+        visitFiles(
+            sourcePrefix,
+            targetPrefix,
+            (path, source) -> {
+              if (!forceIncludedPaths.contains(toArchivePath(path))
+                  && (projectFiles.hasFile(sourcePrefix) || shouldInclude(path, source, true))) {
+                files.put(toArchivePath(path), source);
+              }
+            }));
+    return files;
+  }
+
+  private void visitFiles(
+      String sourcePrefix, String targetPrefix, BiConsumer<String, String> visitor) {
+    for (String source : projectFiles.listFiles(sourcePrefix)) {
+      String relativePath = source.substring(ArchiveMemberPaths.normalize(sourcePrefix).length());
+      if (!ALWAYS_EXCLUDED_PATTERN.matcher(relativePath).find()) {
+        visitor.accept(ArchiveMemberPaths.join(targetPrefix, relativePath), source);
+      }
+    }
+  }
+
+  private boolean shouldInclude(String path, String source, boolean isExplicitlyListed) {
+    return artifactPatterns.matches(path)
+        || (!packageDetectionFailed
+            && (isExplicitlyListed
+                || includePatterns.rules().isEmpty()
+                || includePatterns.matches(path))
+            && (!isOptionEnabled("only-packages")
+                || projectFiles.hasFile(ArchiveMemberPaths.parentDirectory(source) + "__init__.py"))
+            && !(includeVersionDependentFiles
+                ? excludePatterns.matchesInAllPathspecVersions(path)
+                : excludePatterns.matches(path)));
+  }
+
+  /// Returns the files that hatch's `sources` option relocated in the sdist, as a map from original
+  /// path to sdist path.
+  ///
+  /// A file counts as relocated if the wheel settings name its original package, or if the sdist
+  /// settings would not select its current path.
+  Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
+    Set<String> sdistFiles = new HashSet<>(selectFiles().values());
+    Set<String> wheelSourceDirectories =
+        Stream.concat(
+                wheelSelector.onlyIncludePaths.stream(),
+                wheelSelector.readListOption("include").stream())
+            .flatMap(path ->
+                ArchiveMemberPaths.ancestorDirectories(ArchiveMemberPaths.join(path, "file"))
+                    .stream())
+            .collect(Collectors.toSet());
+    Map<String, String> relocatedFiles = new HashMap<>();
+    prefixRewrites.forEach((sourcePrefix, targetPrefix) -> {
+      if (projectFiles.hasDirectory(sourcePrefix) || projectFiles.hasFile(targetPrefix)) {
+        return;
+      }
+      for (String path : projectFiles.listFiles(targetPrefix)) {
+        projectFiles.consumeSteps(2000 + 10L * sourcePrefix.length());
+        String relativePath = path.substring(targetPrefix.length());
+        if (wheelSourceDirectories.contains(
+                targetPrefix.isEmpty()
+                    ? sourcePrefix + ArchiveMemberPaths.topLevelDirectory(relativePath + "/")
+                    : sourcePrefix)
+            || !(sdistFiles.contains(path) || isAlwaysInSdist(path))) {
+          relocatedFiles.put(sourcePrefix + relativePath, path);
+        }
+      }
+    });
+    return relocatedFiles;
+  }
+
+  /// Returns true for top-level files that every sdist is assumed to include, such as build
+  /// settings, the readme and licenses.
+  private static boolean isAlwaysInSdist(String path) {
+    return !path.contains("/") && (!path.endsWith(".py") || path.equals("hatch_build.py"));
+  }
+
+  boolean hasNegatedExcludes() {
+    return excludePatterns.rules().stream().anyMatch(GitignorePatterns.IgnoreRule::isNegated);
+  }
+
+  boolean isExplicitlyExcluded(String path) {
+    return explicitExcludePatterns.matches(path);
+  }
+
+  /// Converts a source path to an archive path by applying hatch's `sources` option. The shortest
+  /// matching prefix wins.
+  String toArchivePath(String path) {
+    return ArchiveMemberPaths.ancestorDirectories(path).reversed().stream()
+        .filter(prefixRewrites::containsKey)
+        .findFirst()
+        .map(prefix -> prefixRewrites.get(prefix) + path.substring(prefix.length()))
+        .orElse(path);
+  }
+}

@@ -1,0 +1,257 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+
+/// Predicts the wheel that maturin builds: the project's Python packages, plus the extension module
+/// or executables compiled from the Rust crate.
+final class MaturinBackendSimulator implements BuildBackendSimulator {
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    TomlTableReader settings = context.pyproject().tableAt("tool.maturin");
+    List<String> packages = new ArrayList<>(settings.strings("python-packages"));
+    boolean usesSrcLayout =
+        projectFiles.hasFile("rust/Cargo.toml")
+            && Stream.concat(packages.stream(), Stream.of(context.projectName().replace('-', '_')))
+                .anyMatch(name -> projectFiles.hasFile("src/" + name + "/__init__.py"));
+    String manifestPath =
+        findConfiguredManifestPath(context.pyproject())
+            .orElse(
+                projectFiles.hasFile("rust/Cargo.toml")
+                        && (usesSrcLayout || settings.has("python-source"))
+                    ? "rust/Cargo.toml"
+                    : "Cargo.toml");
+    UnaryOperator<String> toSdistPath = UnaryOperator.identity();
+    if (projectFiles.tree instanceof CommitFileTree commit) {
+      manifestPath = commit.toRootRelativePath(manifestPath);
+      toSdistPath = commit::toSdistPath;
+    }
+    TomlTableReader cargoManifest = projectFiles.readToml(manifestPath);
+    Predicate<String> belongsToProject =
+        path ->
+            !(projectFiles.tree instanceof CommitFileTree commit)
+                || !commit.isAddedByRootMove(path)
+                || settings.optionalString("python-source").orElse("").startsWith("..");
+    TomlTableReader legacySettings = cargoManifest.tableAt("package.metadata.maturin");
+    String pythonSourceRoot =
+        settings
+            .optionalString("python-source")
+            .or(() -> legacySettings.optionalString("python-source"))
+            .map(toSdistPath)
+            .orElse(usesSrcLayout ? "src" : "");
+    String moduleName = resolveModuleName(context, settings, legacySettings, cargoManifest);
+    String topLevelPackage = ArchiveMemberPaths.topLevelName(moduleName);
+    String packageDirectory = ArchiveMemberPaths.join(pythonSourceRoot, topLevelPackage);
+    boolean isMixedRustPythonProject =
+        projectFiles.hasDirectory(packageDirectory)
+            && projectFiles.listFiles(packageDirectory).stream().anyMatch(belongsToProject)
+            && (projectFiles.hasFile(packageDirectory + "/__init__.py")
+                || !projectFiles.hasFile(packageDirectory + "/Cargo.toml"));
+    if (isMixedRustPythonProject) {
+      packages.add(topLevelPackage);
+    }
+    addPythonPackages(projectFiles, predictedContents, pythonSourceRoot, packages);
+    addIncludedFiles(projectFiles, predictedContents, pythonSourceRoot, settings);
+    context.addFilesToWheel(
+        settings.optionalString("data").orElse(moduleName + ".data"), ".data", _ -> true);
+    String extensionPath =
+        moduleName.contains(".")
+            ? moduleName.replace('.', '/')
+            : topLevelPackage + "/" + topLevelPackage;
+    predictedContents.compileTargets.extensionModules.add(extensionPath);
+    predictedContents.addPackageDirectory(
+        ArchiveMemberPaths.parentDirectory(extensionPath),
+        ArchiveMemberPaths.join(
+            pythonSourceRoot, ArchiveMemberPaths.parentDirectory(extensionPath)));
+    if (!isMixedRustPythonProject) {
+      addGeneratedPackage(context, extensionPath, manifestPath);
+    }
+    GitignorePatterns excludePatterns =
+        GitignorePatterns.parse(readPatternsForFormat(settings, "exclude", "wheel"), projectFiles);
+    predictedContents.removeIf((wheelPath, sourcePath) ->
+        excludePatterns.matches(wheelPath)
+            || excludePatterns.matches(sourcePath)
+            || !(belongsToProject.test(sourcePath) || sourcePath.endsWith(".pyi")));
+    predictedContents.sdistOmissionFilter =
+        GitignorePatterns.parse(readPatternsForFormat(settings, "exclude", "sdist"), projectFiles)
+            ::matches;
+    String crateDirectory = ArchiveMemberPaths.parentDirectory(manifestPath);
+    addExecutables(projectFiles, predictedContents, cargoManifest, crateDirectory);
+    context.buildScripts().addEntryScript(crateDirectory + "build.rs");
+    allowGeneratedBindings(predictedContents, settings);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  private static String resolveModuleName(
+      BuildSimulationContext context,
+      TomlTableReader settings,
+      TomlTableReader legacySettings,
+      TomlTableReader cargoManifest) {
+    return settings
+        .optionalString("module-name")
+        .or(() -> legacySettings.optionalString("name"))
+        .or(() -> cargoManifest.tableAt("lib").optionalString("name"))
+        .orElse(context.projectName())
+        .replace('-', '_');
+  }
+
+  private static void addPythonPackages(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      String pythonSourceRoot,
+      List<String> packages) {
+    Map<String, GitignorePatterns> ignoreFileCache = new HashMap<>();
+    for (String path :
+        packages.stream()
+            .flatMap(name -> projectFiles.listFiles(pythonSourceRoot + "/" + name).stream())
+            .toList()) {
+      if (!isIgnored(projectFiles, path, ".ignore", ignoreFileCache)) {
+        // The file may or may not be in the wheel: maturin applies `.gitignore` only inside a Git
+        // repository, and old maturin versions skip compiled files.
+        boolean mayBeOmitted =
+            isIgnored(projectFiles, path, ".gitignore", ignoreFileCache)
+                || path.matches(".*\\.(so|pyd|pyc|dll|dylib)");
+        predictedContents.addFile(
+            TrackingProjectFileReader.relativize(pythonSourceRoot, path),
+            path,
+            mayBeOmitted
+                ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                : PredictedWheelContents.ExpectedPresence.ALWAYS);
+      }
+    }
+  }
+
+  private static void addIncludedFiles(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      String pythonSourceRoot,
+      TomlTableReader settings) {
+    readPatternsForFormat(settings, "include", "wheel")
+        .flatMap(pattern ->
+            (projectFiles.globFiles(pattern, true).isEmpty()
+                    ? projectFiles.globFiles(pythonSourceRoot + "/" + pattern, true)
+                    : projectFiles.globFiles(pattern, true))
+                .stream())
+        .forEach(path -> {
+          // Only newer maturin versions strip the `python-source` prefix from an included file, so
+          // allow both paths.
+          String relativePath = TrackingProjectFileReader.relativize(pythonSourceRoot, path);
+          // Some maturin versions omit top-level files and files outside `python-source`, so such
+          // files are optional.
+          predictedContents.addFile(
+              relativePath,
+              path,
+              ArchiveMemberPaths.normalize(pythonSourceRoot).isEmpty() && path.contains("/")
+                  ? PredictedWheelContents.ExpectedPresence.ALWAYS
+                  : PredictedWheelContents.ExpectedPresence.OPTIONAL);
+          predictedContents.addFile(path, path, PredictedWheelContents.ExpectedPresence.OPTIONAL);
+        });
+  }
+
+  /// Adds the `__init__.py` and type stub with which maturin wraps the extension module of a pure
+  /// Rust project.
+  private static void addGeneratedPackage(
+      BuildSimulationContext context, String extensionPath, String manifestPath) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    String name = ArchiveMemberPaths.fileName(extensionPath);
+    predictedContents.generatedTextByPath.put(
+        ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.py",
+        "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
+            .replace("@", name));
+    // Also look for the type stub next to `Cargo.toml`. In the sdist of a Cargo workspace,
+    // `pyproject.toml` moves to the root but the stub stays in the crate.
+    context.addFilesToWheel(
+        projectFiles.hasFile(name + ".pyi")
+            ? name + ".pyi"
+            : ArchiveMemberPaths.parentDirectory(manifestPath) + name + ".pyi",
+        ArchiveMemberPaths.parentDirectory(extensionPath) + "__init__.pyi",
+        _ -> true);
+  }
+
+  private static void addExecutables(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      TomlTableReader cargoManifest,
+      String crateDirectory) {
+    cargoManifest
+        .tables("bin")
+        .forEach(binTarget ->
+            binTarget
+                .optionalString("name")
+                .ifPresent(predictedContents.compileTargets.executables::add));
+    cargoManifest
+        .tableAt("package")
+        .optionalString("name")
+        .filter(_ -> projectFiles.hasFile(crateDirectory + "src/main.rs"))
+        .ifPresent(predictedContents.compileTargets.executables::add);
+    projectFiles
+        .listChildren(crateDirectory + "src/bin")
+        .forEach(path ->
+            predictedContents.compileTargets.executables.add(
+                ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
+  }
+
+  /// Marks the predicted contents as incomplete for cffi and uniffi bindings, which generate Python
+  /// files and choose the library name at build time.
+  private static void allowGeneratedBindings(
+      PredictedWheelContents predictedContents, TomlTableReader settings) {
+    if (settings
+        .optionalString("bindings")
+        .filter(bindings -> bindings.matches("cffi|uniffi"))
+        .isPresent()) {
+      predictedContents.markIncomplete();
+      predictedContents.compileTargets.hasDynamicTargets = true;
+    }
+  }
+
+  private static boolean isIgnored(
+      TrackingProjectFileReader projectFiles,
+      String path,
+      String ignoreFileName,
+      Map<String, GitignorePatterns> ignoreFileCache) {
+    return ArchiveMemberPaths.ancestorDirectories(path).stream()
+        .filter(directory -> projectFiles.hasFile(directory + ignoreFileName))
+        .anyMatch(directory ->
+            ignoreFileCache
+                .computeIfAbsent(
+                    directory + ignoreFileName,
+                    file ->
+                        GitignorePatterns.parse(projectFiles.readText(file).lines(), projectFiles))
+                .matches(path.substring(directory.length())));
+  }
+
+  private static Stream<String> readPatternsForFormat(
+      TomlTableReader settings, String key, String format) {
+    return settings
+        .mapStringsAndTables(
+            key,
+            path -> path,
+            entry ->
+                entry.has("from")
+                        || (entry.has("format")
+                            && !entry.stringOrStrings("format").contains(format))
+                    ? ""
+                    : entry.string("path"))
+        .stream()
+        .filter(path -> !path.isEmpty());
+  }
+
+  /// Returns the path of `Cargo.toml` from `tool.maturin.manifest-path`, if set.
+  static Optional<String> findConfiguredManifestPath(TomlTableReader pyproject) {
+    return pyproject.tableAt("tool.maturin").optionalString("manifest-path");
+  }
+}

@@ -1,0 +1,226 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Predicts the wheel that meson-python builds. The prediction is incomplete, because only literal
+/// file lists passed to `install_sources` in `meson.build` are evaluated.
+final class MesonBackendSimulator implements BuildBackendSimulator {
+  private static final Set<String> COMPILING_FUNCTIONS =
+      Set.of(
+          "extension_module",
+          "executable",
+          "library",
+          "shared_library",
+          "shared_module",
+          "static_library",
+          "subproject");
+  private static final String BUILD_FILE_NAME = "meson.build";
+  private static final int MAX_ARGUMENTS = 5000;
+
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    PredictedWheelContents predictedContents = context.predictedContents();
+    predictedContents.markIncomplete();
+    context.buildScripts().addEntryScript(BUILD_FILE_NAME);
+    ConventionalPackageLayout.addDiscoveredPackages(context);
+    Map<String, PredictedWheelContents.PredictedFile> conventionalFiles =
+        new TreeMap<>(predictedContents.files());
+    predictedContents.removeIf((_, _) -> true);
+    context
+        .projectFiles()
+        .tree
+        .prefetch(
+            context.projectFiles().tree.paths().stream()
+                .filter(path -> ArchiveMemberPaths.fileName(path).equals(BUILD_FILE_NAME))
+                .toList());
+    Set<String> listedSources = new HashSet<>();
+    Set<String> visitedScripts = new HashSet<>();
+    Deque<MesonBuildFile> pendingScripts =
+        new ArrayDeque<>(List.of(new MesonBuildFile(BUILD_FILE_NAME, false)));
+    while (!pendingScripts.isEmpty()) {
+      MesonBuildFile script = pendingScripts.pop();
+      if (!context.projectFiles().hasFile(script.path()) || !visitedScripts.add(script.path())) {
+        continue;
+      }
+      context.buildScripts().addHelperScript(script.path());
+      try {
+        pendingScripts.addAll(analyzeBuildFile(context, script, conventionalFiles, listedSources));
+      } catch (IllegalArgumentException _) {
+        predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
+        pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
+      }
+    }
+    // A directory without its own `meson.build` is installed either completely or not at all.
+    conventionalFiles.forEach((path, entry) -> {
+      if (!listedSources.contains(entry.sourcePath())) {
+        boolean directoryHasBuildFile =
+            context
+                .projectFiles()
+                .hasFile(ArchiveMemberPaths.parentDirectory(entry.sourcePath()) + BUILD_FILE_NAME);
+        predictedContents.addFile(
+            path,
+            entry.sourcePath(),
+            directoryHasBuildFile
+                    || entry.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
+                ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                : PredictedWheelContents.ExpectedPresence.WITH_FOLDER);
+      }
+    });
+    CompiledPythonModuleFinder.markCythonModules(context);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  /// A `meson.build` file to analyze.
+  ///
+  /// @param isConditional true if the file is included from inside an `if` block, so a build may
+  ///   skip it
+  private record MesonBuildFile(String path, boolean isConditional) {
+    List<MesonBuildFile> listSubdirectoryBuildFiles(BuildSimulationContext context) {
+      return context.projectFiles().listChildren(ArchiveMemberPaths.parentDirectory(path)).stream()
+          .map(directory -> new MesonBuildFile(directory + "/" + BUILD_FILE_NAME, isConditional))
+          .toList();
+    }
+  }
+
+  /// Returns the `subdir:` argument (the install directory) of a Meson call, if the argument is a
+  /// string literal.
+  private static Optional<String> findSubdirArgument(List<PythonToken> callTokens) {
+    int subdirIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.NAME, "subdir"));
+    return subdirIndex >= 0
+            && subdirIndex + 3 < callTokens.size()
+            && callTokens.get(subdirIndex + 2).kind() == PythonToken.Kind.STRING
+            && (callTokens.get(subdirIndex + 3).is(",") || callTokens.get(subdirIndex + 3).is(")"))
+        ? Optional.of(callTokens.get(subdirIndex + 2).text())
+        : Optional.empty();
+  }
+
+  /// Records the sources and compile targets that a `meson.build` file declares. Returns the build
+  /// files included through `subdir()`.
+  private static List<MesonBuildFile> analyzeBuildFile(
+      BuildSimulationContext context,
+      MesonBuildFile buildFile,
+      Map<String, PredictedWheelContents.PredictedFile> conventionalFiles,
+      Set<String> listedSources) {
+    String scriptPath = buildFile.path();
+    List<PythonToken> tokens =
+        PythonTokenizer.tokenize(context.projectFiles().readText(scriptPath));
+    List<MesonBuildFile> nestedBuildFiles = new ArrayList<>();
+    Map<String, List<String>> listVariables = new HashMap<>();
+    int conditionDepth = buildFile.isConditional() ? 1 : 0;
+    for (int i = 0; i + 2 < tokens.size(); i++) {
+      PythonToken token = tokens.get(i);
+      conditionDepth += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
+      if (token.kind() == PythonToken.Kind.NAME && tokens.get(i + 1).is("=")) {
+        listVariables.put(
+            token.text(),
+            resolveStrings(context, readRestOfStatement(context, tokens, i + 2), listVariables));
+      } else if (tokens.get(i + 1).is("+=")
+          && conditionDepth == (buildFile.isConditional() ? 1 : 0)) {
+        listVariables.put(
+            token.text(),
+            resolveStrings(context, readRestOfStatement(context, tokens, i), listVariables));
+      } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
+        PythonToken directoryToken = tokens.get(i + 2);
+        nestedBuildFiles.addAll(
+            directoryToken.kind() == PythonToken.Kind.STRING
+                ? List.of(
+                    new MesonBuildFile(
+                        ArchiveMemberPaths.join(
+                            ArchiveMemberPaths.parentDirectory(scriptPath) + directoryToken.text(),
+                            BUILD_FILE_NAME),
+                        conditionDepth > 0))
+                : buildFile.listSubdirectoryBuildFiles(context));
+      } else if (tokens.get(i + 1).is("(") && COMPILING_FUNCTIONS.contains(token.text())) {
+        context.predictedContents().compileTargets.hasDynamicTargets |=
+            !FileExecutionRisk.isTestOrSample(scriptPath);
+        PythonToken nameToken = tokens.get(i + 2);
+        if (token.is("extension_module") && nameToken.kind() == PythonToken.Kind.STRING) {
+          findSubdirArgument(readRestOfStatement(context, tokens, i + 2))
+              .ifPresent(directory ->
+                  context
+                      .predictedContents()
+                      .compileTargets
+                      .extensionModules
+                      .add(ArchiveMemberPaths.join(directory, nameToken.text())));
+        }
+      } else if (token.is("install_sources") && !FileExecutionRisk.isTestOrSample(scriptPath)) {
+        List<PythonToken> callTokens = readRestOfStatement(context, tokens, i + 2);
+        int firstColonIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
+        Optional<String> installDirectory =
+            findSubdirArgument(callTokens)
+                .filter(
+                    _ -> callTokens.stream().noneMatch(callToken -> callToken.is("preserve_path")));
+        for (String name :
+            resolveStrings(
+                context,
+                firstColonIndex < 0 ? callTokens : callTokens.subList(0, firstColonIndex),
+                listVariables)) {
+          String source =
+              ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(scriptPath), name);
+          String wheelPath =
+              installDirectory
+                  .map(directory ->
+                      ArchiveMemberPaths.join(directory, ArchiveMemberPaths.fileName(name)))
+                  .orElse(source.replaceFirst("^(src|lib|python)/", ""));
+          if (context.projectFiles().hasFile(source)
+              && (installDirectory.isPresent() || conventionalFiles.containsKey(wheelPath))) {
+            listedSources.add(source);
+            context
+                .predictedContents()
+                .addFile(
+                    wheelPath,
+                    source,
+                    conditionDepth > (buildFile.isConditional() ? 1 : 0) || !source.endsWith(".py")
+                        ? PredictedWheelContents.ExpectedPresence.OPTIONAL
+                        : buildFile.isConditional()
+                            ? PredictedWheelContents.ExpectedPresence.WITH_FOLDER
+                            : PredictedWheelContents.ExpectedPresence.ALWAYS);
+          }
+        }
+      }
+    }
+    return nestedBuildFiles;
+  }
+
+  private static List<PythonToken> readRestOfStatement(
+      BuildSimulationContext context, List<PythonToken> tokens, int start) {
+    List<PythonToken> statementTokens =
+        tokens.subList(start, tokens.size()).stream()
+            .takeWhile(token -> token.kind() != PythonToken.Kind.NEWLINE)
+            .toList();
+    context.projectFiles().consumeSteps(100L * statementTokens.size());
+    return statementTokens;
+  }
+
+  private static List<String> resolveStrings(
+      BuildSimulationContext context,
+      List<PythonToken> tokens,
+      Map<String, List<String>> listVariables) {
+    List<String> strings =
+        tokens.stream()
+            .flatMap(token ->
+                token.kind() == PythonToken.Kind.STRING
+                    ? Stream.of(token.text())
+                    : listVariables.getOrDefault(token.text(), List.of()).stream())
+            .limit(MAX_ARGUMENTS)
+            .toList();
+    context.projectFiles().consumeSteps(1000L * strings.size());
+    return strings;
+  }
+}

@@ -1,0 +1,183 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Predicts the wheel that pdm-backend builds from its include and exclude patterns. If both kinds
+/// match a path, the more specific pattern wins.
+final class PdmBackendSimulator implements BuildBackendSimulator {
+  private static final Comparator<String> BY_SPECIFICITY =
+      Comparator.comparingInt((String pattern) -> splitIntoSegments(pattern).size())
+          .thenComparingInt(pattern ->
+              -splitIntoSegments(pattern).stream()
+                  .mapToInt(segment ->
+                      segment.equals("**")
+                          ? 2
+                          : BoundedGlobMatcher.containsWildcard(segment) ? 1 : 0)
+                  .sum());
+
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TrackingProjectFileReader projectFiles = context.projectFiles();
+    PredictedWheelContents predictedContents = context.predictedContents();
+    TomlTableReader pdmSettings = context.pyproject().tableAt("tool.pdm");
+    // The older pdm-pep517 backend kept the build options directly in `[tool.pdm]`, where `build`
+    // was the path of a script.
+    TomlTableReader buildSettings =
+        pdmSettings.isTable("build") ? pdmSettings.table("build") : pdmSettings;
+    List<String> includes = new ArrayList<>(buildSettings.strings("includes"));
+    List<String> excludes = new ArrayList<>(buildSettings.strings("excludes"));
+    boolean usesSrcLayout =
+        includes.isEmpty()
+            ? projectFiles.hasDirectory("src")
+            : includes.stream().anyMatch(path -> splitIntoSegments(path).getFirst().equals("src"))
+                && !excludes.contains("src")
+                && !excludes.contains("src/");
+    String packageRoot =
+        buildSettings.optionalString("package-dir").orElse(usesSrcLayout ? "src" : "");
+    if (includes.isEmpty()) {
+      projectFiles.listChildren(packageRoot).stream()
+          .filter(path ->
+              projectFiles.hasFile(path + "/__init__.py")
+                  || (path.endsWith("-stubs") && projectFiles.hasFile(path + "/__init__.pyi")))
+          .forEach(includes::add);
+    }
+    if (includes.isEmpty()) {
+      includes.add(ArchiveMemberPaths.join(packageRoot, "*.py"));
+    }
+    List<String> sdistOnlyPatterns =
+        buildSettings.strings("source-includes").isEmpty()
+            ? List.of("tests")
+            : buildSettings.strings("source-includes");
+    includes.addAll(sdistOnlyPatterns);
+    Set<String> sdistFiles =
+        selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed());
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.contains(path);
+    excludes.addAll(sdistOnlyPatterns);
+    // pdm-backend picks arbitrarily among several patterns that match a path. Require only the
+    // files that are selected in both priority orders.
+    selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY)
+        .forEach(path ->
+            predictedContents.addFile(
+                TrackingProjectFileReader.relativize(packageRoot, path),
+                path,
+                PredictedWheelContents.ExpectedPresence.OPTIONAL));
+    selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed())
+        .forEach(path ->
+            predictedContents.addFile(
+                TrackingProjectFileReader.relativize(packageRoot, path), path));
+    addWheelDataFiles(projectFiles, predictedContents, buildSettings.tableAt("wheel-data"));
+    pdmSettings
+        .tableAt("version")
+        .optionalString("write_to")
+        .ifPresent(
+            path -> predictedContents.versionFiles.add(ArchiveMemberPaths.join(packageRoot, path)));
+    context
+        .buildScripts()
+        .addEntryScript(buildSettings.optionalString("custom-hook").orElse("pdm_build.py"));
+    if (buildSettings.isTrue("run-setuptools")) {
+      context.buildScripts().addEntryScript("setup.py");
+    }
+    DeclaredProjectMetadata metadata =
+        DeclaredProjectMetadata.fromPyproject(context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+    if (context.buildScripts().entryScripts().isEmpty()
+        && !buildSettings.isTrue("run-setuptools")
+        && context.buildRequirementNames().stream()
+            .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
+      return metadata;
+    }
+    predictedContents.markIncomplete();
+    predictedContents.compileTargets.inferFromNativeSources(projectFiles);
+    // A build hook may modify even static metadata, so mark the requirement list as incomplete.
+    return metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
+  }
+
+  private static void addWheelDataFiles(
+      TrackingProjectFileReader projectFiles,
+      PredictedWheelContents predictedContents,
+      TomlTableReader wheelDataSettings) {
+    for (String scheme : wheelDataSettings.keys()) {
+      wheelDataSettings
+          .mapStringsAndTables(
+              scheme,
+              path -> List.of(path, ""),
+              entry ->
+                  List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
+          .forEach(entry ->
+              projectFiles
+                  .globFiles(entry.getFirst(), true)
+                  .forEach(path ->
+                      predictedContents.addFile(
+                          ".data/"
+                              + scheme
+                              + "/"
+                              + (entry.getLast().isEmpty()
+                                  ? ArchiveMemberPaths.fileName(path)
+                                  : TrackingProjectFileReader.relativize(entry.getLast(), path)),
+                          path)));
+    }
+  }
+
+  /// Returns the files that the include and exclude patterns select.
+  ///
+  /// @param patternPriority ranks include patterns that match the same path; the highest-ranked
+  ///   pattern applies
+  private static Set<String> selectFiles(
+      TrackingProjectFileReader projectFiles,
+      List<String> includes,
+      List<String> excludes,
+      Comparator<String> patternPriority) {
+    Map<String, String> excludePatternByPath =
+        expandGlobs(projectFiles, excludes, patternPriority.reversed());
+    Map<String, String> includePatternByPath = expandGlobs(projectFiles, includes, patternPriority);
+    includePatternByPath
+        .entrySet()
+        .removeIf(includeEntry ->
+            excludePatternByPath.containsKey(includeEntry.getKey())
+                && BY_SPECIFICITY.compare(
+                        includeEntry.getValue(),
+                        excludePatternByPath.getOrDefault(includeEntry.getKey(), ""))
+                    <= 0);
+    excludePatternByPath.keySet().removeAll(includePatternByPath.keySet());
+    return includePatternByPath.keySet().stream()
+        .flatMap(path ->
+            projectFiles.listFiles(path).stream()
+                .filter(file ->
+                    file.equals(path)
+                        || (!file.endsWith(".pyc")
+                            && Stream.concat(
+                                    Stream.of(file),
+                                    ArchiveMemberPaths.ancestorDirectories(file).stream()
+                                        .map(ArchiveMemberPaths::normalize))
+                                .noneMatch(excludePatternByPath::containsKey))))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Maps each path that the globs match to the matching glob with the highest priority.
+  private static Map<String, String> expandGlobs(
+      TrackingProjectFileReader projectFiles,
+      List<String> patterns,
+      Comparator<String> patternPriority) {
+    Map<String, String> patternByPath = new HashMap<>();
+    patterns.stream()
+        .sorted(patternPriority)
+        .forEach(pattern ->
+            projectFiles.glob(pattern, false).forEach(path -> patternByPath.put(path, pattern)));
+    return patternByPath;
+  }
+
+  private static List<String> splitIntoSegments(String pattern) {
+    return List.of(ArchiveMemberPaths.normalize(pattern).split("/"));
+  }
+}

@@ -1,0 +1,191 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.applock.PoetryVersionConstraint;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+
+/// Reads a Poetry project's requirements and entry points from `[tool.poetry]` and `[project]`.
+final class PoetryMetadataReader {
+  private PoetryMetadataReader() {}
+
+  static DeclaredProjectMetadata read(TomlTableReader pyproject) {
+    TomlTableReader poetrySettings = pyproject.tableAt("tool.poetry");
+    TomlTableReader project = pyproject.tableAt("project");
+    TomlTableReader dependencies = poetrySettings.tableAt("dependencies");
+    Map<String, List<String>> extrasByDependency = new HashMap<>();
+    for (String extra : poetrySettings.tableAt("extras").keys()) {
+      poetrySettings
+          .tableAt("extras")
+          .strings(extra)
+          .forEach(name ->
+              extrasByDependency
+                  .computeIfAbsent(
+                      DeclaredRequirement.parse(name).requiredPackage().name(),
+                      _ -> new ArrayList<>())
+                  .add(extra));
+    }
+    PartiallyKnownList<DeclaredRequirement> requirements =
+        PartiallyKnownList.concat(
+            dependencies.keys().stream()
+                .filter(name -> !name.equalsIgnoreCase("python"))
+                .flatMap(name -> {
+                  List<String> dependencyExtras =
+                      extrasByDependency.getOrDefault(ProjectName.normalize(name), List.of());
+                  return dependencies.isString(name)
+                      ? Stream.of(
+                          assignToExtras(
+                              PartiallyKnownList.of(
+                                  List.of(createRequirement(name, dependencies.string(name)))),
+                              dependencyExtras,
+                              false))
+                      : (dependencies.isTable(name)
+                              ? List.of(dependencies.table(name))
+                              : dependencies.tables(name))
+                          .stream()
+                              .map(dependencyTable ->
+                                  assignToExtras(
+                                      parseDependencyTable(name, dependencyTable),
+                                      dependencyExtras,
+                                      dependencyTable.isTrue("optional")));
+                }));
+    TomlTableReader scripts = poetrySettings.tableAt("scripts");
+    PartiallyKnownList<String> entryPoints =
+        PartiallyKnownList.concat(
+                scripts.keys().stream().map(name -> readScriptEntryPoints(scripts, name)))
+            .plus(
+                PartiallyKnownList.of(
+                    EntryPoints.toLines(poetrySettings.tableAt("plugins")).toList()));
+    DeclaredProjectMetadata legacyMetadata =
+        new DeclaredProjectMetadata(
+            poetrySettings.optionalString("name"),
+            poetrySettings.optionalString("version"),
+            Optional.empty(),
+            requirements,
+            entryPoints);
+    // Merge both tables. Poetry falls back to `[tool.poetry]` even for fields not marked `dynamic`,
+    // and Poetry 1.x ignores `[project]`.
+    return !pyproject.has("project")
+        ? legacyMetadata
+        : DeclaredProjectMetadata.fromPyproject(
+                pyproject,
+                project.has("dependencies")
+                    ? new DeclaredProjectMetadata(
+                        legacyMetadata.name(),
+                        legacyMetadata.version(),
+                        legacyMetadata.requiresPython(),
+                        PartiallyKnownList.of(List.of()),
+                        entryPoints)
+                    : legacyMetadata)
+            .withAdditional(
+                project.has("dependencies")
+                    ? PartiallyKnownList.of(List.of())
+                    : requirements.flatMap(requirement ->
+                        Stream.of(requirement)
+                            .filter(_ ->
+                                !requirement.isOptional()
+                                    || !project.has("optional-dependencies"))),
+                Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
+                    ? entryPoints.asUncertain()
+                    : entryPoints);
+  }
+
+  private static PartiallyKnownList<String> readScriptEntryPoints(
+      TomlTableReader scripts, String name) {
+    PartiallyKnownList<String> targets =
+        scripts.isString(name)
+            ? PartiallyKnownList.of(List.of(scripts.string(name)))
+            : readScriptTargets(scripts.table(name));
+    return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
+  }
+
+  /// Returns the entry point targets that Poetry may write for a script table. Only some Poetry
+  /// versions append the `extras`, and Poetry 2 ignores `callable`.
+  private static PartiallyKnownList<String> readScriptTargets(TomlTableReader script) {
+    if (script.optionalString("type").equals(Optional.of("file"))) {
+      return PartiallyKnownList.of(List.of());
+    }
+    String target = script.optionalString("callable").orElseGet(() -> script.string("reference"));
+    return new PartiallyKnownList<>(
+        script.has("callable") ? List.of() : List.of(target),
+        script.has("extras") ? List.of(target, target + script.strings("extras")) : List.of(target),
+        false);
+  }
+
+  private static DeclaredRequirement createRequirement(String name, String constraint) {
+    DeclaredRequirement bareRequirement = DeclaredRequirement.parse(name);
+    return new DeclaredRequirement(
+        name + " " + constraint,
+        bareRequirement.requiredPackage(),
+        PoetryVersionConstraint.parse(constraint).alternatives(),
+        List.of());
+  }
+
+  private static PartiallyKnownList<DeclaredRequirement> parseDependencyTable(
+      String name, TomlTableReader dependencyTable) {
+    if (Stream.of("git", "url", "path", "file").anyMatch(dependencyTable::has)) {
+      return PartiallyKnownList.unknown();
+    }
+    DeclaredRequirement requirement =
+        createRequirement(
+                name + dependencyTable.strings("extras"),
+                dependencyTable.optionalString("version").orElse("*"))
+            .withMarker(dependencyTable.optionalString("markers").orElse(""))
+            .withMarker(
+                dependencyTable
+                    .optionalString("platform")
+                    .map("sys_platform == '%s'"::formatted)
+                    .orElse(""));
+    // Depending on its version, Poetry translates `python = ">3.8"` to `python_version` or
+    // `python_full_version`. Allow both markers.
+    DeclaredRequirement withMinorVersionMarker =
+        requirement.withMarker(toPythonVersionMarker(dependencyTable, "python_version"));
+    DeclaredRequirement withFullVersionMarker =
+        requirement.withMarker(toPythonVersionMarker(dependencyTable, "python_full_version"));
+    return new PartiallyKnownList<>(
+        List.of(
+            withMinorVersionMarker.withMarker(
+                toPythonVersionMarker(dependencyTable, "python_full_version"))),
+        List.of(withMinorVersionMarker, withFullVersionMarker),
+        false);
+  }
+
+  private static String toPythonVersionMarker(TomlTableReader dependency, String markerVariable) {
+    return PoetryVersionConstraint.parsePython(dependency.optionalString("python").orElse("*"))
+        .alternatives()
+        .stream()
+        .map(specifiers ->
+            specifiers.clauses().stream()
+                .map(clause ->
+                    (clause.toString().matches(".*\\d\\.\\d+\\.\\d.*")
+                            ? "python_full_version"
+                            : markerVariable)
+                        + clause.toString().replaceFirst("^(\\D+)(.*)", " $1 '$2'"))
+                .collect(Collectors.joining(" and ")))
+        .collect(Collectors.joining(" or "));
+  }
+
+  /// Returns the requirements with a copy for each extra that lists them. The unconditional
+  /// requirement then becomes uncertain, because old Poetry versions treat every dependency of an
+  /// extra as optional.
+  private static PartiallyKnownList<DeclaredRequirement> assignToExtras(
+      PartiallyKnownList<DeclaredRequirement> requirements,
+      List<String> extras,
+      boolean isOptional) {
+    PartiallyKnownList<DeclaredRequirement> extraRequirements =
+        requirements.flatMap(requirement -> extras.stream().map(requirement::forExtra));
+    return isOptional
+        ? extraRequirements
+        : extraRequirements.plus(extras.isEmpty() ? requirements : requirements.asUncertain());
+  }
+}

@@ -1,0 +1,234 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+
+/// The files that a project's wheel is predicted to install, each with its source file. A
+/// [BuildBackendSimulator] fills in the prediction.
+///
+/// Installed paths use the format of [WheelFileTree#toInstalledLayout].
+public final class PredictedWheelContents {
+  /// Specifies whether a predicted file must be present in the wheel.
+  public enum ExpectedPresence {
+    ALWAYS,
+    /// The build settings select the file, but a custom setuptools command may omit the file from
+    /// the wheel.
+    LISTED,
+    /// The file is required only if the wheel contains a module from the same directory.
+    WITH_FOLDER,
+    /// The file may be absent, depending on build code, the platform or the backend version.
+    OPTIONAL
+  }
+
+  /// A file that the wheel is predicted to contain, with the path of its source file.
+  public record PredictedFile(String sourcePath, ExpectedPresence presence) {}
+
+  private final NavigableMap<String, PredictedFile> files = new TreeMap<>();
+
+  /// Maps each installed directory of the project to the corresponding source directory.
+  private final Map<String, String> sourceDirByInstalledDir = new HashMap<>();
+
+  private final Supplier<Set<String>> packageSourceDirectories =
+      new Lazy<>(() ->
+          sourceDirByInstalledDir.entrySet().stream()
+              .filter(entry -> isInstalledPathInPackage(entry.getKey() + "file"))
+              .map(Map.Entry::getValue)
+              .collect(Collectors.toSet()));
+  private boolean isIncomplete;
+  final Set<String> legacyNamespacePackages = new TreeSet<>();
+  final Set<String> versionFiles = new TreeSet<>();
+  private final Map<String, String> versionTemplates = new HashMap<>();
+  final Map<String, String> generatedTextByPath = new TreeMap<>();
+  final DeclaredCompileTargets compileTargets = new DeclaredCompileTargets();
+
+  /// Tests whether the build settings allow a source file to be in the wheel but missing from the
+  /// sdist.
+  Predicate<String> sdistOmissionFilter = _ -> false;
+
+  void addFile(String installedPath, String sourcePath) {
+    addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
+  }
+
+  /// Adds a file to the prediction. An existing entry at the same path is replaced only if
+  /// `presence` is `ALWAYS` or stricter than that entry's presence.
+  void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
+    String path =
+        ArchiveMemberPaths.normalize(installedPath).replaceFirst("^\\.data/(pure|plat)lib/", "");
+    files.merge(
+        path,
+        new PredictedFile(sourcePath, presence),
+        (existingFile, newFile) ->
+            presence == ExpectedPresence.ALWAYS || presence.compareTo(existingFile.presence()) < 0
+                ? newFile
+                : existingFile);
+    String directory = ArchiveMemberPaths.parentDirectory(path);
+    if (ArchiveMemberPaths.fileName(path).equals("__init__.py")) {
+      sourceDirByInstalledDir.put(directory, ArchiveMemberPaths.parentDirectory(sourcePath));
+    } else {
+      sourceDirByInstalledDir.putIfAbsent(
+          directory, ArchiveMemberPaths.parentDirectory(sourcePath));
+    }
+  }
+
+  /// Registers a directory as one of the project's packages, even if the build generates all of the
+  /// directory's files.
+  void addPackageDirectory(String installedDirectory, String sourceDirectory) {
+    sourceDirByInstalledDir.putIfAbsent(
+        ArchiveMemberPaths.toDirectoryPath(installedDirectory),
+        ArchiveMemberPaths.toDirectoryPath(sourceDirectory));
+  }
+
+  void removeIf(BiPredicate<String, String> installedAndSourcePathFilter) {
+    files
+        .entrySet()
+        .removeIf(
+            file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
+  }
+
+  /// Records that build code decides which files are installed, so the predicted file list may be
+  /// incomplete.
+  void markIncomplete() {
+    isIncomplete = true;
+  }
+
+  /// Adds the source files inside the project's packages that match the filter as optional files,
+  /// because build code may install them.
+  void addOptionalPackageFiles(
+      TrackingProjectFileReader projectFiles, Predicate<String> sourceFilter) {
+    Map<String, String> installedDirBySourceDir = new HashMap<>();
+    new TreeMap<>(sourceDirByInstalledDir)
+        .forEach((installedDirectory, sourceDirectory) -> {
+          if (isInstalledPathInPackage(installedDirectory + "file")) {
+            installedDirBySourceDir.putIfAbsent(sourceDirectory, installedDirectory);
+          }
+        });
+    for (String path : projectFiles.tree.paths()) {
+      ArchiveMemberPaths.ancestorDirectories(path).stream()
+          .filter(installedDirBySourceDir::containsKey)
+          .findFirst()
+          .filter(_ -> sourceFilter.test(path))
+          .ifPresent(sourceDirectory ->
+              files.putIfAbsent(
+                  installedDirBySourceDir.get(sourceDirectory)
+                      + path.substring(sourceDirectory.length()),
+                  new PredictedFile(path, ExpectedPresence.OPTIONAL)));
+    }
+  }
+
+  /// Removes optional files that could shadow a required module on import, such as an optional
+  /// `foo/__init__.py` next to a required `foo.py`.
+  void removeShadowingFiles() {
+    Set<String> requiredModules = new HashSet<>();
+    files.forEach((path, entry) ->
+        ArchiveMemberPaths.toModulePath(path)
+            .filter(_ -> entry.presence() == ExpectedPresence.ALWAYS)
+            .ifPresent(requiredModules::add));
+    files
+        .entrySet()
+        .removeIf(file ->
+            file.getValue().presence() != ExpectedPresence.ALWAYS
+                && ArchiveMemberPaths.toModulePath(file.getKey())
+                    .filter(requiredModules::contains)
+                    .isPresent());
+  }
+
+  public NavigableMap<String, PredictedFile> files() {
+    return Collections.unmodifiableNavigableMap(files);
+  }
+
+  /// Returns a view of the source tree in which each predicted file appears at its installed path.
+  public PathMappedFileTree toInstalledTree(FileTree sourceTree) {
+    NavigableMap<String, String> sourceByInstalledPath = new TreeMap<>();
+    files.forEach((path, entry) -> sourceByInstalledPath.put(path, entry.sourcePath()));
+    return new PathMappedFileTree(sourceTree, sourceByInstalledPath);
+  }
+
+  /// Returns true if build code decides which files are installed, so the predicted file list may
+  /// be incomplete.
+  public boolean isIncomplete() {
+    return isIncomplete;
+  }
+
+  /// Returns true if the installed path is inside one of the project's packages.
+  public boolean isInstalledPathInPackage(String installedPath) {
+    return !installedPath.startsWith(".")
+        && ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+            .anyMatch(directory ->
+                !directory.isEmpty() && sourceDirByInstalledDir.containsKey(directory));
+  }
+
+  /// Returns the source path that corresponds to an installed path. The source file does not
+  /// necessarily exist.
+  public Optional<String> findSourcePath(String installedPath) {
+    return Optional.ofNullable(files.get(installedPath))
+        .map(PredictedFile::sourcePath)
+        .or(() ->
+            ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
+                .filter(directory ->
+                    sourceDirByInstalledDir.containsKey(directory)
+                        && (!directory.isEmpty() || !installedPath.contains("/")))
+                .findFirst()
+                .map(directory ->
+                    sourceDirByInstalledDir.get(directory)
+                        + installedPath.substring(directory.length())));
+  }
+
+  /// Returns true if the source path is inside one of the project's packages.
+  public boolean isSourcePathInPackage(String sourcePath) {
+    return ArchiveMemberPaths.ancestorDirectories(sourcePath).stream()
+        .anyMatch(packageSourceDirectories.get()::contains);
+  }
+
+  /// Returns true if the build settings allow the source file to be in the wheel but missing from
+  /// the sdist.
+  public boolean mayBeOmittedFromSdist(String sourcePath) {
+    return sdistOmissionFilter.test(sourcePath);
+  }
+
+  /// Returns true if the build is configured to write the package version to this file. Accepts a
+  /// source path or an installed path.
+  public boolean isVersionFile(String path) {
+    return versionFiles.contains(path);
+  }
+
+  void addVersionTemplate(Optional<String> sourcePath, Optional<String> template) {
+    if (sourcePath.isPresent() && !template.orElse("").isEmpty()) {
+      versionTemplates.put(ArchiveMemberPaths.normalize(sourcePath.get()), template.orElseThrow());
+    }
+  }
+
+  /// Returns the custom template from which setuptools-scm generates the given version file, if one
+  /// is configured.
+  public Optional<String> findVersionTemplate(String sourcePath) {
+    return Optional.ofNullable(versionTemplates.get(sourcePath));
+  }
+
+  /// Returns the packages listed in setuptools' legacy `namespace_packages` option.
+  public Set<String> legacyNamespacePackages() {
+    return Collections.unmodifiableSet(legacyNamespacePackages);
+  }
+
+  /// Returns the content of the file that the build generates at the given path, if known.
+  public Optional<String> findGeneratedText(String installedPath) {
+    return Optional.ofNullable(generatedTextByPath.get(installedPath));
+  }
+
+  public DeclaredCompileTargets compileTargets() {
+    return compileTargets;
+  }
+}

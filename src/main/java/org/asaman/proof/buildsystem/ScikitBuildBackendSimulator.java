@@ -1,0 +1,71 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Predicts the Python packages that scikit-build-core copies into a wheel. The prediction is
+/// incomplete, because CMake can install arbitrary files.
+final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    TomlTableReader settings = context.pyproject().tableAt("tool.scikit-build");
+    TomlTableReader wheelSettings = settings.tableAt("wheel");
+    PredictedWheelContents predictedContents = context.predictedContents();
+    predictedContents.markIncomplete();
+    if (wheelSettings.isTable("packages")) {
+      wheelSettings
+          .tableAt("packages")
+          .toStringMap()
+          .forEach((wheelPath, sourcePath) ->
+              ConventionalPackageLayout.addModuleOrPackage(context, sourcePath, wheelPath, true));
+    } else {
+      wheelSettings
+          .strings("packages")
+          .forEach(sourcePath ->
+              ConventionalPackageLayout.addModuleOrPackage(
+                  context,
+                  sourcePath,
+                  ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath)),
+                  true));
+    }
+    if (predictedContents.files().isEmpty()) {
+      ConventionalPackageLayout.addDiscoveredPackages(context);
+    }
+    predictedContents.addPackageDirectory(
+        wheelSettings.optionalString("install-dir").orElse(context.moduleName()),
+        context.moduleName());
+    GitignorePatterns excludePatterns =
+        GitignorePatterns.parse(wheelSettings.strings("exclude").stream(), context.projectFiles());
+    predictedContents.removeIf((wheelPath, sourcePath) ->
+        excludePatterns.matches(wheelPath) || excludePatterns.matches(sourcePath));
+    predictedContents.sdistOmissionFilter =
+        GitignorePatterns.parse(
+                Stream.concat(
+                    settings.tableAt("sdist").strings("exclude").stream(),
+                    context.projectFiles().readText(".gitignore").lines()),
+                context.projectFiles())
+            ::matches;
+    settings
+        .tables("generate")
+        .forEach(generateEntry ->
+            predictedContents.versionFiles.add(
+                ArchiveMemberPaths.normalize(generateEntry.string("path"))));
+    context
+        .buildScripts()
+        .addEntryScript(
+            ArchiveMemberPaths.join(
+                settings.tableAt("cmake").optionalString("source-dir").orElse(""),
+                "CMakeLists.txt"));
+    context.projectFiles().tree.paths().stream()
+        .filter(path -> path.endsWith("/CMakeLists.txt") && !FileExecutionRisk.isTestOrSample(path))
+        .forEach(context.buildScripts()::addHelperScript);
+    predictedContents.compileTargets.hasDynamicTargets =
+        !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");
+    CompiledPythonModuleFinder.markCythonModules(context);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+}

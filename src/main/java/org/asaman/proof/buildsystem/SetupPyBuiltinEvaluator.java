@@ -1,0 +1,594 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.ListValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.PathValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.StringValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.Symbol;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Implements the Python operators, methods and library functions that [SetupPyStaticEvaluator]
+/// supports. File paths are relative to the project root.
+record SetupPyBuiltinEvaluator(
+    TrackingProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
+  private static final Pattern FORMAT_PLACEHOLDER_PATTERN = Pattern.compile("%s|\\{}");
+  private static final Map<String, String> PACKAGE_FINDER_ALIASES =
+      Map.of(
+          "PackageFinder.find",
+          "find_packages",
+          "PEP420PackageFinder.find",
+          "find_namespace_packages");
+
+  /// Returns the items that a Python `for` loop over the value would yield.
+  List<SetupPyExpressionValue> iterate(SetupPyExpressionValue value) {
+    List<SetupPyExpressionValue> items =
+        switch (value) {
+          case ListValue(List<SetupPyExpressionValue> elements, _) -> List.copyOf(elements);
+          case DictValue mapping -> mapDictEntries(mapping, (key, _) -> new StringValue(key));
+          case PathValue(String path) when projectFiles.hasFile(path) ->
+              projectFiles
+                  .readText(path)
+                  .lines()
+                  .<SetupPyExpressionValue>map(line -> new StringValue(line + "\n"))
+                  .toList();
+          case SetupPyExpressionValue.OneOf(List<SetupPyExpressionValue> alternatives) ->
+              alternatives.stream()
+                  .filter(alternative -> !alternative.isNoneOrAbsent())
+                  .flatMap(alternative -> iterate(alternative).stream())
+                  .map(SetupPyExpressionValue::orAbsent)
+                  .toList();
+          default -> List.of(new UnknownValue(List.of(value)).orAbsent());
+        };
+    evaluator.consumeSteps(items.size() / 4);
+    return items;
+  }
+
+  private static List<SetupPyExpressionValue> mapDictEntries(
+      DictValue mapping,
+      BiFunction<String, SetupPyExpressionValue, SetupPyExpressionValue> entryMapper) {
+    return Stream.concat(
+            mapping.entries().entrySet().stream()
+                .map(entry -> {
+                  SetupPyExpressionValue item = entryMapper.apply(entry.getKey(), entry.getValue());
+                  return entry.getValue().isAlwaysPresent() ? item : item.orAbsent();
+                }),
+            mapping.unknownEntrySources().stream()
+                .map(unknownSource -> new UnknownValue(List.of(unknownSource)).orAbsent()))
+        .toList();
+  }
+
+  private SetupPyExpressionValue createList(List<SetupPyExpressionValue> items) {
+    evaluator.consumeSteps(items.size() / 4);
+    return new ListValue(new ArrayList<>(items), evaluator.currentBranch);
+  }
+
+  private SetupPyExpressionValue stringList(Collection<String> stringList) {
+    return createList(stringList.stream().<SetupPyExpressionValue>map(StringValue::new).toList());
+  }
+
+  private SetupPyExpressionValue createString(String text) {
+    evaluator.consumeSteps(text.length() / 100);
+    return new StringValue(text);
+  }
+
+  SetupPyExpressionValue toStringValue(SetupPyExpressionValue value) {
+    return value.asText().map(this::createString).orElseGet(() -> new UnknownValue(List.of(value)));
+  }
+
+  /// Applies `mapper` to each possible value of an expression and merges the results.
+  private static SetupPyExpressionValue mapAlternatives(
+      SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> mapper) {
+    return value.alternatives().stream()
+        .filter(SetupPyExpressionValue::isAlwaysPresent)
+        .map(mapper)
+        .reduce(SetupPyExpressionValue::either)
+        .orElse(SetupPyConstantValues.UNKNOWN);
+  }
+
+  SetupPyExpressionValue evaluateAttribute(SetupPyExpressionValue receiver, String name) {
+    return mapAlternatives(
+        receiver,
+        alternative ->
+            switch (alternative) {
+              case Symbol(String qualifier) when qualifier.length() < 200 ->
+                  new Symbol(qualifier + "." + name);
+              case PathValue(String path) when name.equals("parent") ->
+                  new PathValue(ArchiveMemberPaths.join(path, ".."));
+              case PathValue(String path)
+                  when name.equals("name") && !ArchiveMemberPaths.normalize(path).isEmpty() ->
+                  new StringValue(ArchiveMemberPaths.fileName(path));
+              default -> new UnknownValue(List.of(alternative));
+            });
+  }
+
+  SetupPyExpressionValue evaluateSubscript(
+      SetupPyExpressionValue receiver, SetupPyExpressionValue key) {
+    return mapAlternatives(
+        receiver,
+        alternative ->
+            switch (alternative) {
+              case DictValue mapping
+                  when key instanceof StringValue(String text)
+                      && mapping.entries().containsKey(text) ->
+                  mapAlternatives(mapping.get(text), value -> value);
+              case ListValue(List<SetupPyExpressionValue> items, _)
+                  when key instanceof Symbol(String number)
+                      && number.matches("\\d{1,4}")
+                      && Integer.parseInt(number) < items.size()
+                      && items.stream().allMatch(SetupPyExpressionValue::isAlwaysPresent) ->
+                  items.get(Integer.parseInt(number));
+              case StringValue(String text) when key.isSameAs(new Symbol("0")) && !text.isEmpty() ->
+                  new StringValue(text.substring(0, 1));
+              default -> new UnknownValue(List.of(alternative));
+            });
+  }
+
+  void assignSubscript(
+      SetupPyExpressionValue receiver, SetupPyExpressionValue key, SetupPyExpressionValue value) {
+    for (SetupPyExpressionValue alternative : receiver.alternatives()) {
+      if (alternative instanceof DictValue mapping && key instanceof StringValue(String text)) {
+        mapping
+            .entries()
+            .put(
+                text,
+                isUnconditionalMutation(receiver, mapping.creationBranch())
+                    ? value
+                    : SetupPyExpressionValue.either(mapping.get(text), value));
+      } else if (alternative instanceof DictValue mapping) {
+        mapping.unknownEntrySources().add(new UnknownValue(List.of(key, value)));
+      } else {
+        markContentsUnknown(alternative, value);
+      }
+    }
+  }
+
+  private boolean isUnconditionalMutation(SetupPyExpressionValue receiver, Object creationBranch) {
+    return receiver.alternatives().size() == 1 && evaluator.currentBranch.equals(creationBranch);
+  }
+
+  void updateDict(SetupPyExpressionValue receiver, SetupPyExpressionValue newEntries) {
+    List<SetupPyExpressionValue> alternatives =
+        newEntries.alternatives().stream().filter(SetupPyExpressionValue::isAlwaysPresent).toList();
+    for (SetupPyExpressionValue alternative : alternatives) {
+      if (alternative instanceof DictValue mapping) {
+        evaluator.consumeSteps(mapping.entries().size() + mapping.unknownEntrySources().size());
+        new LinkedHashMap<>(mapping.entries())
+            .forEach((key, value) -> {
+              SetupPyExpressionValue previousValue =
+                  receiver instanceof DictValue receiverDict
+                      ? receiverDict.get(key)
+                      : SetupPyConstantValues.ABSENT;
+              assignSubscript(
+                  receiver,
+                  new StringValue(key),
+                  alternatives.size() == 1 && value.isAlwaysPresent()
+                      ? value
+                      : SetupPyExpressionValue.either(
+                          previousValue, mapAlternatives(value, presentValue -> presentValue)));
+            });
+        List.copyOf(mapping.unknownEntrySources())
+            .forEach(unknownSource ->
+                assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, unknownSource));
+      } else {
+        assignSubscript(receiver, SetupPyConstantValues.UNKNOWN, alternative);
+      }
+    }
+  }
+
+  /// Marks a list or dict as having unknown contents, because code that cannot be analyzed may have
+  /// modified the container.
+  private void markContentsUnknown(SetupPyExpressionValue value, SetupPyExpressionValue cause) {
+    if (value instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
+      evaluator.consumeSteps(items.size() / 4);
+      items.replaceAll(SetupPyExpressionValue::orAbsent);
+      items.add(new UnknownValue(List.of(cause)).orAbsent());
+    } else if (value
+        instanceof
+        DictValue(
+            Map<String, SetupPyExpressionValue> entries,
+            List<SetupPyExpressionValue> unknownEntrySources,
+            _)) {
+      evaluator.consumeSteps(entries.size() / 4);
+      unknownEntrySources.add(cause);
+    }
+  }
+
+  SetupPyExpressionValue evaluateUnknownCall(
+      SetupPyExpressionValue function,
+      List<SetupPyExpressionValue> arguments,
+      DictValue keywordArguments) {
+    arguments.forEach(argument -> markContentsUnknown(argument, SetupPyConstantValues.UNKNOWN));
+    return new UnknownValue(
+        List.of(function, SetupPyExpressionValue.ofList(arguments.stream()), keywordArguments));
+  }
+
+  SetupPyExpressionValue evaluateOperator(String operator, List<SetupPyExpressionValue> operands) {
+    SetupPyExpressionValue left = operands.getFirst();
+    SetupPyExpressionValue right = operands.getLast();
+    if (operator.equals("not")) {
+      return left.truthiness()
+          .map(isTruthy -> SetupPyExpressionValue.ofBoolean(!isTruthy))
+          .orElse(SetupPyConstantValues.UNKNOWN);
+    }
+    if (operator.equals("and") || operator.equals("or")) {
+      return left.truthiness()
+          .map(isTruthy -> isTruthy == operator.equals("and") ? right : left)
+          .orElseGet(() -> SetupPyExpressionValue.either(left, right));
+    }
+    if (operator.equals("+")
+        && operands.stream()
+            .flatMap(operand -> operand.alternatives().stream())
+            .anyMatch(ListValue.class::isInstance)) {
+      return createList(operands.stream().flatMap(operand -> iterate(operand).stream()).toList());
+    }
+    evaluator.consumeSteps((long) left.alternatives().size() * right.alternatives().size());
+    return mapAlternatives(
+        left,
+        leftValue ->
+            mapAlternatives(
+                right,
+                rightValue -> {
+                  Optional<SetupPyExpressionValue> result =
+                      leftValue
+                          .asText()
+                          .flatMap(leftText ->
+                              operator.equals("%")
+                                  ? formatString(
+                                      leftText,
+                                      rightValue instanceof ListValue
+                                          ? iterate(rightValue)
+                                          : List.of(rightValue))
+                                  : rightValue
+                                      .asText()
+                                      .map(rightText ->
+                                          switch (operator) {
+                                            case "+" -> createString(leftText + rightText);
+                                            case "/" ->
+                                                new PathValue(
+                                                    createString(leftText + "/" + rightText)
+                                                        .asText()
+                                                        .orElseThrow());
+                                            case "==", "!=" ->
+                                                SetupPyExpressionValue.ofBoolean(
+                                                    leftText.equals(rightText)
+                                                        == operator.equals("=="));
+                                            case "in", "not in" ->
+                                                SetupPyExpressionValue.ofBoolean(
+                                                    rightText.contains(leftText)
+                                                        == operator.equals("in"));
+                                            default -> SetupPyConstantValues.UNKNOWN;
+                                          }));
+                  return result.orElseGet(() -> new UnknownValue(operands));
+                }));
+  }
+
+  private Optional<SetupPyExpressionValue> formatString(
+      String template, List<SetupPyExpressionValue> values) {
+    String[] parts = FORMAT_PLACEHOLDER_PATTERN.split(template, -1);
+    if (parts.length != values.size() + 1
+        || String.join("", parts).matches("(?s).*[%{].*")
+        || values.stream().anyMatch(value -> value.asText().isEmpty())) {
+      return Optional.empty();
+    }
+    values.forEach(this::toStringValue);
+    return Optional.of(
+        createString(
+            IntStream.range(0, values.size())
+                    .mapToObj(i -> parts[i] + values.get(i).asText().orElseThrow())
+                    .collect(Collectors.joining())
+                + parts[values.size()]));
+  }
+
+  SetupPyExpressionValue callMethod(
+      SetupPyExpressionValue receiver,
+      String name,
+      List<SetupPyExpressionValue> arguments,
+      DictValue keywordArguments) {
+    SetupPyExpressionValue firstArgument =
+        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
+    return mapAlternatives(
+        receiver,
+        alternative -> {
+          Optional<SetupPyExpressionValue> result =
+              switch (alternative) {
+                case StringValue(String text) -> callStringMethod(text, name, arguments);
+                case PathValue(String path) -> callPathMethod(path, name, arguments);
+                case ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
+                    when name.matches("append|add|insert|extend|update")
+                        && !arguments.isEmpty() -> {
+                  List<SetupPyExpressionValue> newItems =
+                      name.matches("extend|update")
+                          ? iterate(firstArgument)
+                          : List.of(arguments.getLast());
+                  newItems.forEach(item ->
+                      items.add(
+                          isUnconditionalMutation(receiver, creationBranch)
+                              ? item
+                              : item.orAbsent()));
+                  yield Optional.of(SetupPyConstantValues.NONE);
+                }
+                case ListValue(List<SetupPyExpressionValue> items, _)
+                    when name.matches("copy|sort|index|count") ->
+                    Optional.of(
+                        name.equals("copy") ? createList(items) : SetupPyConstantValues.UNKNOWN);
+                case DictValue mapping ->
+                    callDictMethod(receiver, mapping, name, arguments, keywordArguments);
+                default -> Optional.empty();
+              };
+          if (result.isEmpty()) {
+            markContentsUnknown(alternative, firstArgument);
+          }
+          return result.orElseGet(() ->
+              alternative instanceof StringValue
+                  ? new UnknownValue(List.of(alternative, firstArgument))
+                  : evaluateUnknownCall(alternative, arguments, keywordArguments));
+        });
+  }
+
+  private Optional<SetupPyExpressionValue> callDictMethod(
+      SetupPyExpressionValue receiver,
+      DictValue mapping,
+      String name,
+      List<SetupPyExpressionValue> arguments,
+      DictValue keywordArguments) {
+    SetupPyExpressionValue key =
+        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
+    SetupPyExpressionValue fallback =
+        arguments.size() > 1 ? arguments.get(1) : SetupPyConstantValues.NONE;
+    switch (name) {
+      case "update" ->
+          Stream.concat(arguments.stream(), Stream.of(keywordArguments))
+              .forEach(newEntries -> updateDict(receiver, newEntries));
+      case "get", "pop", "setdefault" -> {
+        SetupPyExpressionValue storedValue =
+            key.asText().map(mapping::get).orElseGet(() -> new UnknownValue(List.of(mapping)));
+        SetupPyExpressionValue value =
+            storedValue.alternatives().stream()
+                .map(alternative -> alternative.isAlwaysPresent() ? alternative : fallback)
+                .reduce(SetupPyExpressionValue::either)
+                .orElseThrow();
+        if (!name.equals("get")) {
+          assignSubscript(receiver, key, name.equals("pop") ? SetupPyConstantValues.ABSENT : value);
+        }
+        return Optional.of(value);
+      }
+      case "keys", "values", "items" -> {
+        return Optional.of(
+            createList(
+                mapDictEntries(
+                    mapping,
+                    (text, value) ->
+                        name.equals("keys")
+                            ? new StringValue(text)
+                            : name.equals("values")
+                                ? value
+                                : createList(
+                                    List.of(
+                                        new StringValue(text),
+                                        mapAlternatives(value, alternative -> alternative))))));
+      }
+      case "copy" -> {
+        return Optional.of(callFunction("dict", List.of(mapping), keywordArguments));
+      }
+      default -> {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(SetupPyConstantValues.NONE);
+  }
+
+  private Optional<SetupPyExpressionValue> callStringMethod(
+      String text, String name, List<SetupPyExpressionValue> arguments) {
+    evaluator.consumeSteps(text.length() / 100);
+    if (name.equals("format")) {
+      return formatString(text, arguments);
+    }
+    List<String> stringArguments =
+        arguments.stream()
+            .flatMap(argument ->
+                (argument instanceof ListValue ? iterate(argument) : List.of(argument)).stream())
+            .map(argument -> argument.asText().orElse("\0"))
+            .toList();
+    if (stringArguments.contains("\0")) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(
+        switch (name
+            + (name.matches("(starts|ends)with|join|..code") ? "" : "/" + stringArguments.size())) {
+          case "strip/0" -> createString(text.strip());
+          case "rstrip/0" -> createString(text.stripTrailing());
+          case "lower/0" -> createString(text.toLowerCase(Locale.ROOT));
+          case "decode", "encode" -> createString(text);
+          case "splitlines/0" -> stringList(text.lines().toList());
+          case "split/0" ->
+              stringList(Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
+          case "split/1" ->
+              stringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
+          case "replace/2" -> {
+            evaluator.consumeSteps(
+                (long) text.length() * stringArguments.getLast().length() / 1000);
+            yield createString(text.replace(stringArguments.getFirst(), stringArguments.getLast()));
+          }
+          case "join" -> {
+            evaluator.consumeSteps(
+                stringArguments.stream().mapToLong(part -> part.length() + text.length()).sum()
+                    / 100);
+            yield createString(String.join(text, stringArguments));
+          }
+          case "startswith" ->
+              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::startsWith));
+          case "endswith" ->
+              SetupPyExpressionValue.ofBoolean(stringArguments.stream().anyMatch(text::endsWith));
+          default -> null;
+        });
+  }
+
+  private Optional<SetupPyExpressionValue> callPathMethod(
+      String path, String name, List<SetupPyExpressionValue> arguments) {
+    Optional<String> pattern =
+        arguments.stream().findFirst().flatMap(SetupPyExpressionValue::asText);
+    return switch (name) {
+      case "resolve", "absolute", "open" -> Optional.of(new PathValue(path));
+      case "as_posix" -> Optional.of(new StringValue(path));
+      case "joinpath" ->
+          joinPathParts(
+                  Stream.concat(Stream.of(new StringValue(path)), arguments.stream()).toList())
+              .map(PathValue::new);
+      case "read", "read_text", "readlines" -> {
+        String text = projectFiles.readText(path);
+        yield Optional.of(
+                name.equals("readlines")
+                    ? createList(iterate(new PathValue(path)))
+                    : createString(text))
+            .filter(_ -> projectFiles.hasFile(path));
+      }
+      case "glob", "rglob" ->
+          pattern.map(text ->
+              createList(
+                  projectFiles
+                      .glob(
+                          ArchiveMemberPaths.join(path, name.equals("rglob") ? "**/" + text : text),
+                          true)
+                      .stream()
+                      .<SetupPyExpressionValue>map(PathValue::new)
+                      .toList()));
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<String> joinPathParts(List<SetupPyExpressionValue> parts) {
+    parts.forEach(this::toStringValue);
+    return parts.stream().allMatch(part -> part.asText().isPresent())
+        ? Optional.of(
+            parts.stream()
+                .flatMap(part -> part.asText().stream())
+                .collect(Collectors.joining("/", "./", ""))
+                .replaceFirst("^\\./(?=[^/])", ""))
+        : Optional.empty();
+  }
+
+  SetupPyExpressionValue callFunction(
+      String name, List<SetupPyExpressionValue> arguments, DictValue keywordArguments) {
+    SetupPyExpressionValue firstArgument =
+        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
+    SetupPyExpressionValue secondArgument =
+        arguments.size() < 2 ? SetupPyConstantValues.ABSENT : arguments.get(1);
+    String simpleName =
+        PACKAGE_FINDER_ALIASES.getOrDefault(
+            name.replaceFirst("^setuptools\\.(discovery\\.)?", ""),
+            name.substring(name.lastIndexOf('.') + 1));
+    Optional<String> path = firstArgument.asText();
+    Optional<SetupPyExpressionValue> result =
+        switch (simpleName) {
+          case "dict", "OrderedDict" -> {
+            SetupPyExpressionValue newDict =
+                new DictValue(new LinkedHashMap<>(), new ArrayList<>(), evaluator.currentBranch);
+            Stream.concat(arguments.stream(), Stream.of(keywordArguments))
+                .forEach(newEntries -> updateDict(newDict, newEntries));
+            yield Optional.of(newDict);
+          }
+          case "list", "tuple", "set", "frozenset", "sorted" ->
+              Optional.of(createList(arguments.isEmpty() ? List.of() : iterate(firstArgument)));
+          case "str", "abspath", "realpath", "normpath", "convert_path", "fspath" ->
+              Optional.of(mapAlternatives(firstArgument, this::toStringValue));
+          case "dedent" -> path.map(text -> createString(text.stripIndent()));
+          case "getcwd" -> Optional.of(new StringValue("."));
+          case "dirname" ->
+              path.map(text -> new StringValue("./" + ArchiveMemberPaths.join(text, "..")));
+          case "join" -> joinPathParts(arguments).map(StringValue::new);
+          case "Path" -> joinPathParts(arguments).map(PathValue::new);
+          case "open" -> path.map(PathValue::new);
+          case "glob", "iglob" ->
+              path.map(text ->
+                  stringList(
+                      projectFiles.glob(
+                          keywordArguments.get("recursive").isSameAs(SetupPyConstantValues.TRUE)
+                              ? text
+                              : text.replace("**", "*"),
+                          false)));
+          case "find_packages", "find_namespace_packages" ->
+              findPackages(
+                  simpleName.contains("namespace"),
+                  resolveArgument(keywordArguments, "where", firstArgument),
+                  resolveArgument(keywordArguments, "exclude", secondArgument),
+                  resolveArgument(
+                      keywordArguments,
+                      "include",
+                      arguments.size() > 2 ? arguments.get(2) : SetupPyConstantValues.ABSENT));
+          case "cythonize", "mypycify" ->
+              Optional.of(
+                  new SetupPyExpressionValue.CompileTarget(
+                      simpleName, SetupPyConstantValues.ABSENT, firstArgument));
+          case "print",
+              "len",
+              "isinstance",
+              "any",
+              "all",
+              "sum",
+              "map",
+              "filter",
+              "enumerate",
+              "zip",
+              "chain" ->
+              Optional.of(new UnknownValue(arguments));
+          default ->
+              Optional.<SetupPyExpressionValue>of(
+                      new SetupPyExpressionValue.CompileTarget(
+                          simpleName,
+                          resolveArgument(keywordArguments, "name", firstArgument),
+                          resolveArgument(keywordArguments, "sources", secondArgument)))
+                  .filter(_ ->
+                      simpleName.matches("(Pybind11|Rust)?Extension")
+                          && !name.startsWith("class."));
+        };
+    return result.orElseGet(
+        () -> evaluateUnknownCall(new Symbol(name), arguments, keywordArguments));
+  }
+
+  private static SetupPyExpressionValue resolveArgument(
+      DictValue keywordArguments, String name, SetupPyExpressionValue positionalValue) {
+    return keywordArguments.entries().getOrDefault(name, positionalValue);
+  }
+
+  private Optional<SetupPyExpressionValue> findPackages(
+      boolean includeNamespaces,
+      SetupPyExpressionValue searchRoot,
+      SetupPyExpressionValue excludeArgument,
+      SetupPyExpressionValue includeArgument) {
+    // If a string is passed instead of a list of patterns, Python iterates over its characters.
+    Function<SetupPyExpressionValue, PartiallyKnownList<String>> toPatterns =
+        value ->
+            value instanceof StringValue(String text)
+                ? PartiallyKnownList.of(List.of(text.split("")))
+                : new SetupPyValueToListConverter(projectFiles).flattenToStrings(value);
+    PartiallyKnownList<String> excludePatterns = toPatterns.apply(excludeArgument);
+    PartiallyKnownList<String> includePatterns =
+        toPatterns.apply(includeArgument.isNoneOrAbsent() ? new StringValue("*") : includeArgument);
+    return (searchRoot.isNoneOrAbsent() ? Optional.of("") : searchRoot.asText())
+        .filter(_ -> excludePatterns.isFullyKnown() && includePatterns.isFullyKnown())
+        .map(root ->
+            createList(
+                SetuptoolsPackageDiscovery.evaluateFindPackages(
+                    projectFiles,
+                    root,
+                    includeNamespaces,
+                    includePatterns.certainItems(),
+                    excludePatterns.certainItems())));
+  }
+}

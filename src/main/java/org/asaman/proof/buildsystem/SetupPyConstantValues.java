@@ -1,0 +1,18 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.List;
+
+/// Shared [SetupPyExpressionValue] constants. They are in a separate class to avoid a class
+/// initialization deadlock between the interface and its implementations.
+final class SetupPyConstantValues {
+  static final SetupPyExpressionValue NONE = new SetupPyExpressionValue.Symbol("None");
+  static final SetupPyExpressionValue TRUE = new SetupPyExpressionValue.Symbol("True");
+  static final SetupPyExpressionValue FALSE = new SetupPyExpressionValue.Symbol("False");
+
+  /// Represents a missing list item, dict key or argument, as distinct from Python's `None`.
+  static final SetupPyExpressionValue ABSENT = new SetupPyExpressionValue.Symbol("");
+
+  static final SetupPyExpressionValue UNKNOWN = new SetupPyExpressionValue.UnknownValue(List.of());
+
+  private SetupPyConstantValues() {}
+}

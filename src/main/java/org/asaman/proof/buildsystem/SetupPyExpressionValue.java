@@ -1,0 +1,144 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonAstNode;
+
+/// The value of an expression in `setup.py`, as far as static analysis can determine it.
+sealed interface SetupPyExpressionValue {
+
+  record StringValue(String text) implements SetupPyExpressionValue {}
+
+  /// A `pathlib.Path` or an open file object.
+  record PathValue(String path) implements SetupPyExpressionValue {}
+
+  /// A number, a constant such as `None`, or an imported name such as `os.path.join`.
+  record Symbol(String name) implements SetupPyExpressionValue {}
+
+  /// A value that cannot be determined without running `setup.py`.
+  ///
+  /// @param inputs the values from which this value was computed
+  record UnknownValue(List<SetupPyExpressionValue> inputs) implements SetupPyExpressionValue {}
+
+  record OneOf(List<SetupPyExpressionValue> alternatives) implements SetupPyExpressionValue {}
+
+  record FunctionValue(PythonAstNode definition) implements SetupPyExpressionValue {}
+
+  /// The result of a call such as `Extension(...)`, `cythonize(...)` or `mypycify(...)`.
+  record CompileTarget(
+      String calleeName, SetupPyExpressionValue name, SetupPyExpressionValue sources)
+      implements SetupPyExpressionValue {}
+
+  /// A Python list, tuple or set.
+  ///
+  /// @param creationBranch identifies the control flow branch that created the list; mutations in
+  ///   other branches are treated as conditional
+  record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
+      implements SetupPyExpressionValue {}
+
+  /// A Python dict with string keys.
+  ///
+  /// @param unknownEntrySources the values that may have contributed further entries; empty if all
+  ///   keys are known
+  record DictValue(
+      Map<String, SetupPyExpressionValue> entries,
+      List<SetupPyExpressionValue> unknownEntrySources,
+      Object creationBranch)
+      implements SetupPyExpressionValue {
+    SetupPyExpressionValue get(String key) {
+      return entries.getOrDefault(
+          key,
+          unknownEntrySources.isEmpty()
+              ? SetupPyConstantValues.ABSENT
+              : either(
+                  new UnknownValue(List.copyOf(unknownEntrySources)),
+                  SetupPyConstantValues.ABSENT));
+    }
+  }
+
+  static SetupPyExpressionValue ofBoolean(boolean value) {
+    return value ? SetupPyConstantValues.TRUE : SetupPyConstantValues.FALSE;
+  }
+
+  static SetupPyExpressionValue ofList(Stream<? extends SetupPyExpressionValue> items) {
+    return new ListValue(
+        items.collect(Collectors.toCollection(ArrayList::new)), SetupPyConstantValues.ABSENT);
+  }
+
+  static SetupPyExpressionValue stringList(Collection<String> stringList) {
+    return ofList(stringList.stream().map(StringValue::new));
+  }
+
+  static DictValue ofDict(Map<String, SetupPyExpressionValue> entries) {
+    return new DictValue(
+        new LinkedHashMap<>(entries), new ArrayList<>(), SetupPyConstantValues.ABSENT);
+  }
+
+  static SetupPyExpressionValue either(
+      SetupPyExpressionValue first, SetupPyExpressionValue second) {
+    List<SetupPyExpressionValue> alternatives = new ArrayList<>(first.alternatives());
+    second.alternatives().stream()
+        .filter(alternative -> first.alternatives().stream().noneMatch(alternative::isSameAs))
+        .forEach(alternatives::add);
+    return alternatives.size() == 1
+        ? first
+        : alternatives.size() > 32
+            ? either(new UnknownValue(alternatives), SetupPyConstantValues.ABSENT)
+            : new OneOf(alternatives);
+  }
+
+  default List<SetupPyExpressionValue> alternatives() {
+    return List.of(this);
+  }
+
+  /// Compares strings, symbols and paths by value. Other values are compared by identity, because a
+  /// container may contain itself.
+  @SuppressWarnings("ReferenceEquality")
+  default boolean isSameAs(SetupPyExpressionValue other) {
+    return this == other
+        || ((this instanceof StringValue || this instanceof Symbol || this instanceof PathValue)
+            && equals(other));
+  }
+
+  default boolean isNoneOrAbsent() {
+    return isSameAs(SetupPyConstantValues.ABSENT) || isSameAs(SetupPyConstantValues.NONE);
+  }
+
+  /// Returns the text of this value if the value is a known string or path.
+  default Optional<String> asText() {
+    return switch (this) {
+      case StringValue(String text) -> Optional.of(text);
+      case PathValue(String path) -> Optional.of(path);
+      default -> Optional.empty();
+    };
+  }
+
+  /// Returns the result of Python's `bool()` for this value, or empty if the result is unknown.
+  default Optional<Boolean> truthiness() {
+    return switch (this) {
+      case StringValue(String text) -> Optional.of(!text.isEmpty());
+      case Symbol(String name) when name.matches("None|True|False|\\d*") ->
+          Optional.of(!name.matches("None|False|0?"));
+      case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
+          Optional.of(false);
+      case ListValue(List<SetupPyExpressionValue> items, _)
+          when items.stream().anyMatch(SetupPyExpressionValue::isAlwaysPresent) ->
+          Optional.of(true);
+      default -> Optional.empty();
+    };
+  }
+
+  default boolean isAlwaysPresent() {
+    return alternatives().stream().noneMatch(SetupPyConstantValues.ABSENT::isSameAs);
+  }
+
+  default SetupPyExpressionValue orAbsent() {
+    return either(this, SetupPyConstantValues.ABSENT);
+  }
+}

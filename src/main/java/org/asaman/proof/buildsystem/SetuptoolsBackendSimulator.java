@@ -1,0 +1,239 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Predicts the wheel that setuptools builds from `pyproject.toml`, `setup.cfg`, `setup.py` and
+/// `MANIFEST.in`. The prediction is exact if `setup.py` passes only literal values to `setup()`.
+final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
+  static final String BACKEND_NAME = "setuptools";
+
+  /// Matches the names of setuptools commands that do not run during a wheel build, such as `test`
+  /// or `upload`.
+  private static final Pattern NON_BUILD_COMMAND_PATTERN =
+      Pattern.compile(
+          "(?i).*(test|upload|publish|release|clean|lint|doc|sphinx|develop|sdist|verify|coverage).*");
+
+  @Override
+  public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
+    context.buildScripts().addEntryScript("setup.py");
+    MergedSetuptoolsOptions options =
+        new MergedSetuptoolsOptions(context.projectFiles(), context.pyproject());
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+    PartiallyKnownList<String> commands =
+        converter.flatMapEntries(
+            options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
+    boolean hasCustomBuildCode =
+        options.mayHaveUnknownArguments()
+            || options.hasOption("distclass")
+            || !commands.possibleItems().stream()
+                .allMatch(NON_BUILD_COMMAND_PATTERN.asMatchPredicate());
+    if (hasCustomBuildCode) {
+      context.predictedContents().markIncomplete();
+    }
+    // The commands from `versioneer.get_cmdclass()` only write the version file, so they do not
+    // count as custom build commands.
+    boolean usesVersioneer =
+        converter.collectReachableValues(options.get("cmdclass")).stream()
+            .anyMatch(new SetupPyExpressionValue.Symbol("versioneer.get_cmdclass")::isSameAs);
+    List<String> customBuildCommands =
+        commands.possibleItems().stream()
+            .filter(name ->
+                !NON_BUILD_COMMAND_PATTERN.matcher(name).matches()
+                    && !(usesVersioneer && name.equals("*")))
+            .toList();
+    new SetuptoolsFileSelector(
+            context, options, !customBuildCommands.stream().allMatch("build_ext"::equals))
+        .addSelectedFiles();
+    new SetuptoolsExtensionModuleFinder(context, options)
+        .recordCompileTargets(
+            options.mayHaveUnknownArguments()
+                || options.hasOption("distclass")
+                || customBuildCommands.stream()
+                    .anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
+    addVersionFiles(context, options);
+    options
+        .setupPyAst
+        .filter(_ -> hasCustomBuildCode)
+        .ifPresent(script -> addPthFiles(context, script));
+    Stream.concat(
+            context
+                .pyproject()
+                .tableAt("tool.setuptools.dynamic.version")
+                .optionalString("attr")
+                .stream(),
+            options
+                .setupCfg
+                .option("metadata", "version")
+                .filter(text -> text.startsWith("attr:"))
+                .map(text -> text.substring(5).strip())
+                .stream())
+        .forEach(context.buildScripts()::addImportedModule);
+    return DeclaredProjectMetadata.fromPyproject(
+        context.pyproject(), readMetadata(context.projectFiles(), options));
+  }
+
+  private static void addVersionFiles(
+      BuildSimulationContext context, MergedSetuptoolsOptions options) {
+    Set<String> versionFiles = context.predictedContents().versionFiles;
+    Stream.of("versionfile_source", "versionfile_build")
+        .flatMap(key -> options.setupCfg.option("versioneer", key).stream())
+        .map(ArchiveMemberPaths::normalize)
+        .forEach(versionFiles::add);
+    new SetupPyValueToListConverter(context.projectFiles())
+        .collectReachableStrings(options.get("use_scm_version")).stream()
+            .map(ArchiveMemberPaths::normalize)
+            .forEach(versionFiles::add);
+    if (options.get("use_scm_version") instanceof SetupPyExpressionValue.DictValue scmOptions) {
+      for (String key : List.of("write_to", "version_file")) {
+        context
+            .predictedContents()
+            .addVersionTemplate(
+                scmOptions.get(key).asText(), scmOptions.get(key + "_template").asText());
+      }
+    }
+    // Treat each path-like string in `setup.py` that contains "version" as a version file, which
+    // the script or setuptools-scm may write.
+    options.setupPyAst.stream()
+        .flatMap(script -> script.walk().stream())
+        .filter(node ->
+            node.kind() == PythonAstNode.Kind.STRING
+                && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
+        .forEach(node -> versionFiles.add(ArchiveMemberPaths.normalize(node.text())));
+  }
+
+  /// Adds the `.pth` files that custom command classes in `setup.py` may install. A class can name
+  /// an existing file, or define one through `_pth_name` and `_pth_contents`.
+  private static void addPthFiles(BuildSimulationContext context, PythonAstNode script) {
+    for (PythonAstNode commandClass :
+        script.walk().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
+      Map<String, String> pthConstants = new HashMap<>();
+      for (PythonAstNode node : commandClass.walk()) {
+        context.projectFiles().consumeSteps(50);
+        if (node.kind() == PythonAstNode.Kind.STRING
+            && FileExecutionRisk.isPthOrStartFile(node.text())) {
+          Stream.of(node.text(), "src/" + node.text())
+              .filter(context.projectFiles()::hasFile)
+              .forEach(path ->
+                  context
+                      .predictedContents()
+                      .addFile(
+                          ArchiveMemberPaths.fileName(path),
+                          ArchiveMemberPaths.normalize(path),
+                          PredictedWheelContents.ExpectedPresence.OPTIONAL));
+        } else if (node.kind() == PythonAstNode.Kind.ASSIGN
+            && node.child(0).text().startsWith("_pth_")) {
+          node.walk().stream()
+              .filter(childNode -> childNode.kind() == PythonAstNode.Kind.STRING)
+              .findFirst()
+              .ifPresent(stringNode -> pthConstants.put(node.child(0).text(), stringNode.text()));
+        }
+      }
+      if (pthConstants.containsKey("_pth_name")) {
+        context
+            .predictedContents()
+            .generatedTextByPath
+            .put(
+                pthConstants.get("_pth_name") + ".pth",
+                pthConstants
+                    .getOrDefault("_pth_contents", "")
+                    .stripIndent()
+                    .stripLeading()
+                    .replace("\n", "; "));
+      }
+    }
+  }
+
+  static DeclaredProjectMetadata readMetadata(
+      TrackingProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+    PartiallyKnownList<DeclaredRequirement> extraRequirements =
+        converter.flatMapEntries(
+            options.get("extras_require"),
+            (extra, lines) ->
+                readRequirements(projectFiles, lines)
+                    .map(requirement ->
+                        extra.equals("*")
+                            ? requirement.withMarker("extra != ''")
+                            : requirement.forExtra(extra)));
+    PartiallyKnownList<String> entryPoints =
+        converter.mergeAlternatives(
+            options.get("entry_points").alternatives().stream()
+                .map(value ->
+                    value instanceof SetupPyExpressionValue.StringValue(String text)
+                        ? PartiallyKnownList.of(EntryPoints.parseLeniently(text).toList())
+                        : converter.flatMapEntries(
+                            value,
+                            (group, lines) ->
+                                converter
+                                    .flattenToStrings(lines)
+                                    .flatMap(text ->
+                                        EntryPoints.parseLeniently("[" + group + "]\n" + text))))
+                .toList(),
+            String::equals);
+    // pbr reads entry points from the `[entry_points]` section of `setup.cfg`.
+    List<String> pbrEntryPoints =
+        options.setupCfg.section("entry_points").entrySet().stream()
+            .filter(_ -> options.mayHaveUnknownArguments())
+            .flatMap(group ->
+                EntryPoints.parseLeniently("[" + group.getKey() + "]\n" + group.getValue()))
+            .toList();
+    boolean hasDynamicVersion =
+        options.hasOption("use_scm_version")
+            || options
+                .setupCfg
+                .option("egg_info", "tag_build")
+                .filter(tag -> !tag.isEmpty())
+                .isPresent();
+    return new DeclaredProjectMetadata(
+        options.get("name").asText(),
+        options.get("version").asText().filter(_ -> !hasDynamicVersion),
+        options.get("python_requires").asText().flatMap(DeclaredRequirement::tryParseSpecifiers),
+        readRequirements(
+                projectFiles,
+                options.hasOption("pbr")
+                    ? SetupPyExpressionValue.ofList(
+                        Stream.of(
+                            options.get("install_requires").orAbsent(),
+                            new SetupPyExpressionValue.UnknownValue(
+                                List.of(
+                                    new SetupPyExpressionValue.StringValue("requirements.txt")))))
+                    : options.get("install_requires"))
+            .plus(extraRequirements.withoutUnknownItems()),
+        entryPoints.plus(PartiallyKnownList.of(pbrEntryPoints).asUncertain()),
+        extraRequirements.mayHaveUnknownItems());
+  }
+
+  /// Parses a `setup()` argument such as `install_requires`. If code computes the list, the strings
+  /// and requirements files that the code uses are returned as possible requirements.
+  private static PartiallyKnownList<DeclaredRequirement> readRequirements(
+      TrackingProjectFileReader projectFiles, SetupPyExpressionValue value) {
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+    PartiallyKnownList<DeclaredRequirement> requirements =
+        converter.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
+    if (!requirements.mayHaveUnknownItems()
+        && requirements.possibleItems().stream().allMatch(DeclaredRequirement::isValid)) {
+      return requirements;
+    }
+    return requirements
+        .plus(PartiallyKnownList.unknown())
+        .plus(
+            PartiallyKnownList.of(converter.collectReachableStrings(value))
+                .asUncertain()
+                .flatMap(text ->
+                    DeclaredRequirement.parseRequirementsFile(
+                        text.matches(".*\\.(txt|in|pip)") ? projectFiles.readText(text) : text)))
+        .flatMap(requirement -> Stream.of(requirement).filter(DeclaredRequirement::isValid));
+  }
+}

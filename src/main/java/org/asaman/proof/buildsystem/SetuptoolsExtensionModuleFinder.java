@@ -1,0 +1,94 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Finds the extension modules and executables that a setuptools project compiles.
+record SetuptoolsExtensionModuleFinder(
+    BuildSimulationContext context, MergedSetuptoolsOptions options) {
+  /// Records the project's extension modules and executables in the predicted wheel contents.
+  ///
+  /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
+  void recordCompileTargets(boolean hasCustomBuildCommands) {
+    DeclaredCompileTargets compileTargets = context.predictedContents().compileTargets;
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+    context
+        .pyproject()
+        .tableAt("tool.setuptools")
+        .tables("ext-modules")
+        .forEach(
+            module -> compileTargets.extensionModules.add(module.string("name").replace('.', '/')));
+    TomlTableReader rustSettings = context.pyproject().tableAt("tool.setuptools-rust");
+    compileTargets.hasDynamicTargets =
+        rustSettings.has("ext-modules")
+            || rustSettings.has("bins")
+            || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
+                .anyMatch(options::hasOption);
+    rustSettings.tables("bins").stream()
+        .filter(binTarget -> binTarget.isString("target"))
+        .forEach(binTarget -> compileTargets.executables.add(binTarget.string("target")));
+    String packagePrefix = options.get("ext_package").asText().map(name -> name + ".").orElse("");
+    SetupPyExpressionValue extModules = options.get("ext_modules");
+    compileTargets.hasDynamicTargets |=
+        options.hasOption("ext_modules") && converter.flatten(extModules).mayHaveUnknownItems();
+    for (SetupPyExpressionValue value : converter.collectReachableValues(extModules)) {
+      if (value
+          instanceof
+          SetupPyExpressionValue.CompileTarget(
+              String calleeName,
+              SetupPyExpressionValue name,
+              SetupPyExpressionValue sources)) {
+        PartiallyKnownList<String> names = converter.flattenToStrings(name);
+        names
+            .possibleItems()
+            .forEach(moduleName ->
+                compileTargets.extensionModules.add(
+                    (packagePrefix + moduleName).replace('.', '/')));
+        compileTargets.hasDynamicTargets |=
+            names.mayHaveUnknownItems()
+                || name.isNoneOrAbsent()
+                || names.possibleItems().stream().anyMatch(BoundedGlobMatcher::containsWildcard);
+        compileTargets.usesMypyc |= calleeName.equals("mypycify");
+        if (calleeName.equals("mypycify")
+            && converter.flattenToStrings(sources).mayHaveUnknownItems()) {
+          CompiledPythonModuleFinder.markAllAsMypycCompiled(context);
+        }
+        markCompiledPythonModules(converter.collectReachableStrings(sources));
+        converter.collectReachableStrings(sources).stream()
+            .map(ArchiveMemberPaths::normalize)
+            .forEach(compileTargets.sourceFiles::add);
+      }
+    }
+    if (hasCustomBuildCommands) {
+      compileTargets.inferFromNativeSources(context.projectFiles());
+    }
+    if (compileTargets.hasDynamicTargets) {
+      CompiledPythonModuleFinder.markCythonModules(context);
+    }
+  }
+
+  private void markCompiledPythonModules(List<String> sources) {
+    Set<String> paths =
+        sources.stream()
+            .filter(path -> path.endsWith(".py") || path.endsWith(".pyx"))
+            .flatMap(path -> context.projectFiles().globFiles(path, false).stream())
+            .collect(Collectors.toSet());
+    if (!paths.isEmpty()) {
+      context.projectFiles().consumeSteps(20L * context.predictedContents().files().size());
+      context
+          .predictedContents()
+          .files()
+          .forEach((wheelPath, entry) -> {
+            if (paths.contains(entry.sourcePath())) {
+              ArchiveMemberPaths.toModulePath(wheelPath)
+                  .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add);
+            }
+          });
+    }
+  }
+}

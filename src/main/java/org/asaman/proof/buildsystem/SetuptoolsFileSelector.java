@@ -1,0 +1,463 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.proof.buildsystem.PredictedWheelContents.ExpectedPresence;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+
+/// Selects the modules, data files and scripts that setuptools would put into a wheel.
+final class SetuptoolsFileSelector {
+  private final BuildSimulationContext context;
+  private final TrackingProjectFileReader projectFiles;
+  private final PredictedWheelContents predictedContents;
+  private final MergedSetuptoolsOptions options;
+  private final SetupPyValueToListConverter converter;
+  private final boolean hasCustomCommands;
+  private final Map<String, String> packageDirs;
+
+  private final Map<String, String> packageNameBySourceDir = new TreeMap<>();
+
+  private final Set<String> optionalPackages = new HashSet<>();
+
+  SetuptoolsFileSelector(
+      BuildSimulationContext context, MergedSetuptoolsOptions options, boolean hasCustomCommands) {
+    this.hasCustomCommands = hasCustomCommands;
+    this.context = context;
+    this.options = options;
+    projectFiles = context.projectFiles();
+    predictedContents = context.predictedContents();
+    converter = new SetupPyValueToListConverter(projectFiles);
+    packageDirs = new HashMap<>(options.discoveredPackageDirs);
+  }
+
+  void addSelectedFiles() {
+    PartiallyKnownList<Map.Entry<String, String>> packageDirEntries =
+        converter.flatMapEntries(
+            options.get("package_dir"),
+            (name, path) -> converter.flattenToStrings(path).map(text -> Map.entry(name, text)));
+    markIncompleteIfUncertain(packageDirEntries)
+        .possibleItems()
+        .forEach(entry -> packageDirs.put(entry.getKey(), entry.getValue()));
+    PartiallyKnownList<String> packageNames = converter.flattenToStrings(options.get("packages"));
+    if (packageNames.mayHaveUnknownItems()
+        || (!packageNames.isFullyKnown() && options.setupPyAst.isPresent())) {
+      predictedContents.markIncomplete();
+    }
+    PartiallyKnownList<String> modules =
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("py_modules")));
+    if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNoneOrAbsent())
+        && (!options.hasOption("ext_modules") || context.pyproject().has("project"))) {
+      SetuptoolsPackageDiscovery.DiscoveryResult discoveryResult =
+          SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, packageDirs);
+      packageNames = PartiallyKnownList.of(discoveryResult.packages());
+      modules = PartiallyKnownList.of(discoveryResult.modules());
+    }
+    if (packageDirEntries.mayHaveUnknownItems()
+        && !packageDirs.containsKey("")
+        && packageNames.possibleItems().stream()
+            .noneMatch(name -> projectFiles.hasDirectory(resolvePackageDirectory(name)))) {
+      Stream.of("src", "lib", "Lib", "python")
+          .filter(projectFiles::hasDirectory)
+          .findFirst()
+          .ifPresent(root -> packageDirs.put("", root));
+    }
+    forEachPossibleItem(packageNames, this::addPackage);
+    forEachPossibleItem(modules, this::addModule);
+    Set<String> declaredFiles = new HashSet<>(addPackageData());
+    if (packageNames.mayHaveUnknownItems()
+        || (modules.mayHaveUnknownItems() && predictedContents.files().isEmpty())) {
+      addConventionalPackages();
+    }
+    predictedContents.files().values().forEach(entry -> declaredFiles.add(entry.sourcePath()));
+    addManifestData(declaredFiles);
+    addScriptsHeadersAndDataFiles();
+    addLegacyNamespacePackages();
+    if (predictedContents.isIncomplete()) {
+      predictedContents.addOptionalPackageFiles(
+          projectFiles,
+          path -> ArchiveMemberPaths.toModulePath(path).isEmpty() || isInNonPackageDirectory(path));
+    }
+    Supplier<Set<String>> sdistFiles =
+        new Lazy<>(() ->
+            new SetuptoolsManifestEvaluator(projectFiles).applyTo(projectFiles.listFiles("")));
+    predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
+  }
+
+  private void addPackage(String name, ExpectedPresence presence) {
+    if (packageNameBySourceDir.put(
+                ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(name)), name)
+            == null
+        && presence != ExpectedPresence.ALWAYS) {
+      optionalPackages.add(name);
+    }
+    // `setup.py` is optional, because setuptools omits it from a package only when the script is
+    // run directly.
+    projectFiles
+        .globFiles(resolvePackageDirectory(name) + "/*.py", false)
+        .forEach(path ->
+            addPackageFile(
+                name, path, path.equals("setup.py") ? ExpectedPresence.OPTIONAL : presence));
+  }
+
+  private void addModule(String name, ExpectedPresence presence) {
+    String path = name.replace('.', '/');
+    String parentPackage = ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(path));
+    Stream.of(ArchiveMemberPaths.fileName(path), parentPackage.isEmpty() ? "" : "__init__")
+        .map(file -> ArchiveMemberPaths.join(resolvePackageDirectory(parentPackage), file + ".py"))
+        .filter(projectFiles::hasFile)
+        .forEach(file -> addPackageFile(parentPackage, file, presence));
+  }
+
+  private void addConventionalPackages() {
+    if (packageDirs.containsKey("")) {
+      ConventionalPackageLayout.addDiscoveredPackages(
+          context, List.of(ArchiveMemberPaths.normalize(packageDirs.get(""))));
+    } else {
+      ConventionalPackageLayout.addDiscoveredPackages(context);
+    }
+    packageDirs.forEach((name, path) -> {
+      if (!name.isEmpty()) {
+        ConventionalPackageLayout.addModuleOrPackage(context, path, name.replace('.', '/'), false);
+      }
+    });
+  }
+
+  private void addLegacyNamespacePackages() {
+    markIncompleteIfUncertain(converter.flattenToStrings(options.get("namespace_packages")))
+        .possibleItems()
+        .forEach(predictedContents.legacyNamespacePackages::add);
+    // setuptools replaces the `__init__.py` of a legacy namespace package with a `-nspkg.pth` file.
+    predictedContents.removeIf((wheelPath, _) ->
+        wheelPath.endsWith("/__init__.py")
+            && predictedContents.legacyNamespacePackages.contains(
+                ArchiveMemberPaths.toModulePath(wheelPath).orElseThrow().replace('/', '.')));
+  }
+
+  /// Returns true if the module is below a directory that is not a package. setuptools can install
+  /// such a module only as a data file.
+  private boolean isInNonPackageDirectory(String modulePath) {
+    return ArchiveMemberPaths.ancestorDirectories(modulePath).stream()
+        .takeWhile(
+            directory -> !directory.isEmpty() && !packageNameBySourceDir.containsKey(directory))
+        .anyMatch(directory -> !projectFiles.hasFile(directory + "__init__.py"));
+  }
+
+  private <T> PartiallyKnownList<T> markIncompleteIfUncertain(PartiallyKnownList<T> list) {
+    if (!list.isFullyKnown()) {
+      predictedContents.markIncomplete();
+    }
+    return list;
+  }
+
+  private static <T> void forEachPossibleItem(
+      PartiallyKnownList<T> list, BiConsumer<T, ExpectedPresence> action) {
+    Set<T> certainItems = new HashSet<>(list.certainItems());
+    new LinkedHashSet<>(list.possibleItems())
+        .forEach(item ->
+            action.accept(
+                item,
+                certainItems.contains(item) ? ExpectedPresence.ALWAYS : ExpectedPresence.OPTIONAL));
+  }
+
+  private String resolvePackageDirectory(String packageName) {
+    String path = ArchiveMemberPaths.toDirectoryPath(packageName.replace('.', '/'));
+    for (String directory :
+        Stream.concat(Stream.of(path), ArchiveMemberPaths.ancestorDirectories(path).stream())
+            .toList()) {
+      String packageDir =
+          packageDirs.getOrDefault(
+              ArchiveMemberPaths.normalize(directory).replace('/', '.'),
+              packageDirs.get(ArchiveMemberPaths.normalize(directory)));
+      if (packageDir != null) {
+        return ArchiveMemberPaths.join(packageDir, path.substring(directory.length()));
+      }
+    }
+    return ArchiveMemberPaths.normalize(path);
+  }
+
+  private void addPackageFile(String packageName, String path, ExpectedPresence presence) {
+    String sourceDirectory =
+        ArchiveMemberPaths.toDirectoryPath(resolvePackageDirectory(packageName));
+    String commonAncestor =
+        Stream.concat(
+                Stream.of(sourceDirectory),
+                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).stream())
+            .filter(path::startsWith)
+            .findFirst()
+            .orElseThrow();
+    String pathToAncestor =
+        "../"
+            .repeat(
+                ArchiveMemberPaths.ancestorDirectories(sourceDirectory).size()
+                    - ArchiveMemberPaths.ancestorDirectories(commonAncestor).size());
+    predictedContents.addFile(
+        packageName.replace('.', '/')
+            + "/"
+            + pathToAncestor
+            + path.substring(commonAncestor.length()),
+        path,
+        optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
+  }
+
+  /// Returns the globs of an option such as `package_data`, keyed by package name. The empty key
+  /// applies to all packages.
+  private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
+    Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
+    forEachPossibleItem(
+        markIncompleteIfUncertain(
+            converter.flatMapEntries(
+                options.get(option),
+                (packageName, globs) ->
+                    converter.flattenToStrings(globs).map(text -> Map.entry(packageName, text)))),
+        (entry, presence) ->
+            patterns
+                .computeIfAbsent(entry.getKey(), _ -> new HashMap<>())
+                .put(entry.getValue(), presence));
+    return patterns;
+  }
+
+  private Set<String> addPackageData() {
+    Map<String, Map<String, ExpectedPresence>> patterns = readPatternsByPackage("package_data");
+    Map<String, Map<String, ExpectedPresence>> excludePatterns =
+        readPatternsByPackage("exclude_package_data");
+    Set<String> addedFiles = new HashSet<>();
+    // A custom command may reassign `package_data`, for example to select files per platform.
+    boolean mayOverridePackageData =
+        hasCustomCommands
+            && options.setupPyAst.stream()
+                .flatMap(script -> script.walk().stream())
+                .anyMatch(node ->
+                    node.kind() == PythonAstNode.Kind.ATTRIBUTE
+                        && node.text().equals("package_data"));
+    packageNameBySourceDir.forEach((sourceDirectory, packageName) -> {
+      // setuptools includes `*.pyi` and `py.typed` automatically only since version 69, so these
+      // files are optional.
+      Map<String, ExpectedPresence> packagePatterns =
+          new HashMap<>(
+              Map.of("*.pyi", ExpectedPresence.OPTIONAL, "py.typed", ExpectedPresence.OPTIONAL));
+      Stream.of("", packageName)
+          .forEach(key -> packagePatterns.putAll(patterns.getOrDefault(key, Map.of())));
+      packagePatterns.forEach((pattern, presence) ->
+          projectFiles.globFiles(sourceDirectory + pattern, false).stream()
+              .filter(path -> !isExcluded(excludePatterns, sourceDirectory, packageName, path))
+              .forEach(path -> {
+                addPackageFile(
+                    packageName,
+                    path,
+                    mayOverridePackageData && presence == ExpectedPresence.ALWAYS
+                        ? ExpectedPresence.LISTED
+                        : presence);
+                addedFiles.add(path);
+              }));
+    });
+    return addedFiles;
+  }
+
+  private boolean isExcluded(
+      Map<String, Map<String, ExpectedPresence>> excludePatterns,
+      String sourceDirectory,
+      String packageName,
+      String path) {
+    return Stream.of("", packageName)
+        .flatMap(key -> excludePatterns.getOrDefault(key, Map.of()).entrySet().stream())
+        .anyMatch(pattern ->
+            pattern.getValue() == ExpectedPresence.ALWAYS
+                && BoundedGlobMatcher.fnmatch(
+                    sourceDirectory + pattern.getKey(), path, projectFiles));
+  }
+
+  /// Implements `include_package_data`: adds each file in the sdist manifest to its nearest
+  /// enclosing package.
+  private void addManifestData(Set<String> defaultFiles) {
+    Optional<Boolean> includePackageData = options.get("include_package_data").truthiness();
+    if (!includePackageData.orElse(true)) {
+      return;
+    }
+    Map<String, Map<String, ExpectedPresence>> excludePatterns =
+        readPatternsByPackage("exclude_package_data");
+    boolean areOptionsFullyKnown =
+        includePackageData.isPresent()
+            && converter
+                .flatMapEntries(
+                    options.get("exclude_package_data"),
+                    (_, globs) -> converter.flattenToStrings(globs))
+                .isFullyKnown();
+    // setuptools compares paths as plain strings, and its versions differ in whether they keep the
+    // `./` in `./src`.
+    boolean isRootPackageDirDot = ".".equals(packageDirs.get(""));
+    boolean hasAmbiguousPaths =
+        packageDirs.values().stream().anyMatch(path -> path.startsWith("./"))
+            || new SetuptoolsManifestEvaluator(projectFiles).hasDotRelativePaths();
+    // A package in the project root receives data files only with `packages=[""]`. With a
+    // `package_dir` entry, the root's spelling does not match the manifest paths.
+    boolean rootPackageReceivesData =
+        packageDirs.values().stream().map(ArchiveMemberPaths::normalize).noneMatch(String::isEmpty);
+    ExpectedPresence presence =
+        areOptionsFullyKnown && !hasAmbiguousPaths
+            ? ExpectedPresence.ALWAYS
+            : ExpectedPresence.OPTIONAL;
+    Stream<String> manifestFiles =
+        listInitialManifestFiles().stream()
+            .filter(line -> hasAmbiguousPaths || isRootPackageDirDot == line.startsWith("./"))
+            .map(line -> line.replaceFirst("^\\./", ""))
+            .filter(projectFiles.tree::hasFile);
+    for (String path :
+        isRootPackageDirDot && !hasAmbiguousPaths
+            ? manifestFiles.toList()
+            : new SetuptoolsManifestEvaluator(projectFiles)
+                .applyTo(
+                    Stream.concat(
+                            defaultFiles.stream().filter(path -> path.endsWith(".py")),
+                            manifestFiles)
+                        .toList())) {
+      ArchiveMemberPaths.ancestorDirectories(path).stream()
+          .filter(directory ->
+              packageNameBySourceDir.containsKey(directory)
+                  && (rootPackageReceivesData || !directory.isEmpty()))
+          .findFirst()
+          .ifPresent(sourceDirectory -> {
+            String packageName = packageNameBySourceDir.getOrDefault(sourceDirectory, "");
+            if (!(path.endsWith(".py")
+                    && ArchiveMemberPaths.parentDirectory(path).equals(sourceDirectory))
+                && !isExcluded(excludePatterns, sourceDirectory, packageName, path)) {
+
+              addPackageFile(
+                  packageName,
+                  path,
+                  hasCustomCommands && presence == ExpectedPresence.ALWAYS
+                      ? ExpectedPresence.LISTED
+                      : presence);
+            }
+          });
+    }
+  }
+
+  /// Returns the files that setuptools lists before applying `MANIFEST.in`. An sdist supplies the
+  /// list in `SOURCES.txt`. In a commit, a plugin such as setuptools-scm lists every file.
+  private List<String> listInitialManifestFiles() {
+    if (projectFiles.tree instanceof CommitFileTree) {
+      boolean hasVcsPlugin =
+          options.hasOption("use_scm_version")
+              || options.hasOption("pbr")
+              || Stream.concat(
+                      context.buildRequirementNames().stream(),
+                      converter
+                          .flattenToStrings(options.get("setup_requires"))
+                          .possibleItems()
+                          .stream()
+                          .map(line -> DeclaredRequirement.parse(line).requiredPackage().name()))
+                  .anyMatch(tool -> tool.matches("setuptools-(scm|git)|pbr"));
+      return hasVcsPlugin ? projectFiles.listFiles("") : List.of();
+    }
+    String eggInfoName =
+        context
+            .pyproject()
+            .tableAt("project")
+            .optionalString("name")
+            .or(() -> options.get("name").asText())
+            .map(text -> text.replaceAll("[^A-Za-z0-9.]+", "_") + ".egg-info")
+            .orElse("");
+    return projectFiles.listChildren(packageDirs.getOrDefault("", "")).stream()
+        .filter(path ->
+            eggInfoName.isEmpty()
+                ? EggInfoMetadata.isEggInfoOfRelease(projectFiles.release, path)
+                : ArchiveMemberPaths.fileName(path).equals(eggInfoName))
+        .flatMap(path -> projectFiles.readText(path + "/SOURCES.txt").lines())
+        .toList();
+  }
+
+  private void addScriptsHeadersAndDataFiles() {
+    PartiallyKnownList<String> scripts =
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("scripts")));
+    forEachPossibleItem(
+        scripts, (path, presence) -> addFileToDirectory(".data/scripts", path, presence));
+    if (scripts.mayHaveUnknownItems()) {
+      Stream.of("bin/*", "scripts/*")
+          .flatMap(pattern -> projectFiles.globFiles(pattern, false).stream())
+          .filter(context.buildScripts()::hasStringLiteral)
+          .forEach(path -> addFileToDirectory(".data/scripts", path, ExpectedPresence.OPTIONAL));
+    }
+    forEachPossibleItem(
+        markIncompleteIfUncertain(converter.flattenToStrings(options.get("headers"))),
+        (path, presence) -> addFileToDirectory(".data/headers", path, presence));
+    PartiallyKnownList<Map.Entry<String, String>> dataFiles =
+        markIncompleteIfUncertain(
+            converter.mergeAlternatives(
+                options.get("data_files").alternatives().stream()
+                    .map(this::readDataFilesOption)
+                    .toList(),
+                Object::equals));
+    forEachPossibleItem(
+        dataFiles,
+        (file, presence) ->
+            addFileToDirectory(
+                file.getKey().startsWith("/") ? file.getKey() : ".data/data/" + file.getKey(),
+                file.getValue(),
+                presence));
+    if (dataFiles.mayHaveUnknownItems()) {
+      projectFiles.tree.paths().stream()
+          .filter(path -> path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d"))
+          .forEach(path ->
+              addFileToDirectory(
+                  ".data/data/share/man/man" + path.charAt(path.length() - 1),
+                  path,
+                  ExpectedPresence.OPTIONAL));
+    }
+  }
+
+  private PartiallyKnownList<Map.Entry<String, String>> readDataFilesOption(
+      SetupPyExpressionValue value) {
+    BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<Map.Entry<String, String>>>
+        pairWithDirectory =
+            (targetDirectory, paths) ->
+                converter.flattenToStrings(paths).map(path -> Map.entry(targetDirectory, path));
+    if (!(value
+        instanceof SetupPyExpressionValue.ListValue(List<SetupPyExpressionValue> items, _))) {
+      return converter.flatMapEntries(value, pairWithDirectory);
+    }
+    return PartiallyKnownList.concat(
+        items.stream()
+            .map(item ->
+                converter.mergeAlternatives(
+                    item.alternatives().stream()
+                        .map(alternative ->
+                            alternative
+                                        instanceof
+                                        SetupPyExpressionValue.ListValue(
+                                            List<SetupPyExpressionValue> pair,
+                                            _)
+                                    && pair.size() == 2
+                                ? pair.getFirst()
+                                    .asText()
+                                    .map(targetDirectory ->
+                                        pairWithDirectory.apply(targetDirectory, pair.getLast()))
+                                    .orElse(PartiallyKnownList.unknown())
+                                : pairWithDirectory.apply("", alternative))
+                        .toList(),
+                    Object::equals)));
+  }
+
+  private void addFileToDirectory(String targetDirectory, String path, ExpectedPresence presence) {
+    if (projectFiles.hasFile(path)) {
+      predictedContents.addFile(
+          targetDirectory + "/" + ArchiveMemberPaths.fileName(path),
+          ArchiveMemberPaths.normalize(path),
+          presence);
+    }
+  }
+}

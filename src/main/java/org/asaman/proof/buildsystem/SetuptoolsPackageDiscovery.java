@@ -1,0 +1,149 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Emulates setuptools' package discovery: `find_packages()` and the automatic detection of src and
+/// flat layouts.
+final class SetuptoolsPackageDiscovery {
+  private static final List<String> FLAT_LAYOUT_EXCLUDED_PACKAGES =
+      Stream.of(
+              "ci bin debian doc docs documentation manpages news newsfragments changelog test tests unit_test unit_tests example examples scripts tools util utils python build dist venv env requirements tasks fabfile site_scons benchmark benchmarks exercise exercises htmlcov [._]*"
+                  .split(" "))
+          .flatMap(name -> Stream.of(name, name + ".*"))
+          .toList();
+  private static final List<String> FLAT_LAYOUT_EXCLUDED_MODULES =
+      List.of(
+          "setup conftest test tests example examples build toxfile noxfile pavement dodo tasks fabfile [Ss][Cc]onstruct conanfile manage benchmark benchmarks exercise exercises [._]*"
+              .split(" "));
+  private static final String IDENTIFIER_REGEX = "(?U)[^\\W\\d]\\w*";
+
+  private SetuptoolsPackageDiscovery() {}
+
+  /// The dotted names of the discovered packages and single-file modules.
+  record DiscoveryResult(List<String> packages, List<String> modules) {}
+
+  /// Returns the package names that `find_packages()` would return. Subpackages of an excluded
+  /// package are marked as possibly absent, because an sdist lacks the excluded parent's
+  /// `__init__.py`.
+  static List<SetupPyExpressionValue> evaluateFindPackages(
+      TrackingProjectFileReader projectFiles,
+      String root,
+      boolean includeNamespaces,
+      List<String> includePatterns,
+      List<String> excludePatterns) {
+    Set<String> names =
+        new TreeSet<>(
+            findPackages(projectFiles, root, includeNamespaces, includePatterns, excludePatterns));
+    List<String> excludedPackages =
+        includeNamespaces
+            ? List.of()
+            : excludePatterns.stream().filter(name -> name.matches("[\\w.]+")).toList();
+    for (String excludedPackage : excludedPackages) {
+      findPackages(
+              projectFiles,
+              root + "/" + excludedPackage.replace('.', '/'),
+              false,
+              List.of("*"),
+              List.of())
+          .stream()
+          .map(subpackage -> excludedPackage + "." + subpackage)
+          .filter(name ->
+              projectFiles.matchesAny(includePatterns, name)
+                  && !projectFiles.matchesAny(excludePatterns, name))
+          .forEach(names::add);
+    }
+    List<String> uncertainSubpackagePatterns =
+        excludedPackages.stream().map(excludedPackage -> excludedPackage + ".*").toList();
+    return names.stream()
+        .map(name ->
+            projectFiles.matchesAny(uncertainSubpackagePatterns, name)
+                ? new SetupPyExpressionValue.StringValue(name).orAbsent()
+                : new SetupPyExpressionValue.StringValue(name))
+        .toList();
+  }
+
+  static List<String> findPackages(
+      TrackingProjectFileReader projectFiles,
+      String root,
+      boolean includeNamespaces,
+      List<String> includePatterns,
+      List<String> excludePatterns) {
+    List<String> packages = new ArrayList<>();
+    Deque<String> pendingPaths = new ArrayDeque<>(projectFiles.listChildren(root));
+    while (!pendingPaths.isEmpty()) {
+      String path = pendingPaths.pop();
+      String name = TrackingProjectFileReader.relativize(root, path).replace('/', '.');
+      if (!projectFiles.hasFile(path)
+          && !ArchiveMemberPaths.fileName(path).contains(".")
+          && (includeNamespaces || projectFiles.hasFile(path + "/__init__.py"))) {
+        if (projectFiles.matchesAny(includePatterns, name)
+            && !projectFiles.matchesAny(excludePatterns, name)
+            && !name.equals("ez_setup")
+            && !name.endsWith("__pycache__")) {
+          packages.add(name);
+        }
+        pendingPaths.addAll(projectFiles.listChildren(path));
+      }
+    }
+    return packages;
+  }
+
+  /// Emulates setuptools' automatic discovery of packages and modules. If a src layout is detected,
+  /// adds `src` to `packageDirs`.
+  static DiscoveryResult discoverAutomatically(
+      TrackingProjectFileReader projectFiles, Map<String, String> packageDirs) {
+    List<String> explicitPackages =
+        packageDirs.keySet().stream()
+            .filter(name -> !name.isEmpty())
+            .flatMap(name ->
+                Stream.concat(
+                    Stream.of(name),
+                    findPackages(
+                            projectFiles,
+                            packageDirs.getOrDefault(name, ""),
+                            true,
+                            List.of("*"),
+                            List.of())
+                        .stream()
+                        .map(subpackage -> name + "." + subpackage)))
+            .toList();
+    if (!explicitPackages.isEmpty()) {
+      return new DiscoveryResult(explicitPackages, List.of());
+    }
+    String sourceRoot = packageDirs.getOrDefault("", "src");
+    if (projectFiles.hasDirectory(sourceRoot)) {
+      packageDirs.put("", sourceRoot);
+      return new DiscoveryResult(
+          findPackages(projectFiles, sourceRoot, true, List.of("*"), List.of()),
+          findModules(projectFiles, sourceRoot, List.of()));
+    }
+    List<String> flatLayoutPackages =
+        findPackages(projectFiles, "", true, List.of("*"), FLAT_LAYOUT_EXCLUDED_PACKAGES).stream()
+            .filter(name ->
+                Stream.of(name.replaceFirst("^(\\w+)-stubs", "$1").split("\\."))
+                    .allMatch(part -> part.matches(IDENTIFIER_REGEX)))
+            .toList();
+    return new DiscoveryResult(
+        flatLayoutPackages,
+        flatLayoutPackages.isEmpty()
+            ? findModules(projectFiles, "", FLAT_LAYOUT_EXCLUDED_MODULES)
+            : List.of());
+  }
+
+  private static List<String> findModules(
+      TrackingProjectFileReader projectFiles, String root, List<String> excludePatterns) {
+    return projectFiles.globFiles(root + "/*.py", false).stream()
+        .map(path -> ArchiveMemberPaths.fileName(path).replaceFirst("\\.py$", ""))
+        .filter(name ->
+            name.matches(IDENTIFIER_REGEX) && !projectFiles.matchesAny(excludePatterns, name))
+        .toList();
+  }
+}

@@ -1,0 +1,266 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+
+/// A project's build settings and predicted wheel contents, determined without running any project
+/// code. Only these settings decide which files a wheel may contain, not metadata that the uploader
+/// generated.
+///
+/// @param buildScripts the project's scripts that a build runs
+/// @param settingsPaths the paths that the analysis tried to read, including missing files
+public record StaticallyAnalyzedProject(
+    FileTree files,
+    Release release,
+    TomlTableReader pyproject,
+    String backendName,
+    PredictedWheelContents predictedContents,
+    DeclaredProjectMetadata metadata,
+    ProjectBuildScripts buildScripts,
+    Set<String> settingsPaths,
+    GitAttributes gitAttributes) {
+  /// The file names that mark a directory as a Python project.
+  public static final List<String> PROJECT_FILE_NAMES =
+      List.of("pyproject.toml", "setup.py", "setup.cfg");
+
+  /// The files that analyzing a project usually reads, listed so that they can be fetched in a
+  /// single request.
+  public static final List<String> FILES_TO_PREFETCH =
+      Stream.concat(
+              PROJECT_FILE_NAMES.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
+          .toList();
+
+  /// A build backend that asaman can simulate.
+  ///
+  /// @param name the backend's package name, such as `flit-core`
+  /// @param modules the top-level modules that select this backend in `build-backend`, such as
+  ///   `flit_core`
+  private record KnownBackend(String name, Set<String> modules, BuildBackendSimulator simulator) {}
+
+  private static final List<KnownBackend> KNOWN_BACKENDS =
+      List.of(
+          new KnownBackend("hatchling", Set.of("hatchling"), new HatchlingBackendSimulator()),
+          new KnownBackend(
+              "flit-core", Set.of("flit_core", "flit", "flit_scm"), new FlitBackendSimulator()),
+          new KnownBackend(
+              "poetry-core",
+              Set.of("poetry", "poetry_dynamic_versioning"),
+              new PoetryBackendSimulator()),
+          new KnownBackend("pdm-backend", Set.of("pdm"), new PdmBackendSimulator()),
+          new KnownBackend("uv-build", Set.of("uv_build", "uv"), new UvBackendSimulator()),
+          new KnownBackend("maturin", Set.of("maturin"), new MaturinBackendSimulator()),
+          new KnownBackend("meson-python", Set.of("mesonpy"), new MesonBackendSimulator()),
+          new KnownBackend(
+              "scikit-build-core", Set.of("scikit_build_core"), new ScikitBuildBackendSimulator()),
+          new KnownBackend(
+              SetuptoolsBackendSimulator.BACKEND_NAME,
+              Set.of(SetuptoolsBackendSimulator.BACKEND_NAME),
+              new SetuptoolsBackendSimulator()));
+
+  /// Matches the `pyproject.toml` keys that configure a generated version file, such as
+  /// `tool.setuptools_scm.write_to`.
+  private static final Pattern VERSION_FILE_KEY_PATTERN =
+      Pattern.compile(
+          "(?s)tool\\..*\\.(write[-_]to|version[-_]?file\\w*|(hooks\\.version|version\\w*\\.\\w+|write)\\.(path|file)|persistent-substitution|source-file|build-file)");
+
+  /// Analyzes the build settings of an sdist or a commit.
+  ///
+  /// @throws AsamanException if the settings are malformed, too large or too complex
+  public static StaticallyAnalyzedProject analyze(FileTree files, Release release) {
+    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
+    try {
+      return analyze(projectFiles, projectFiles.readToml("pyproject.toml"));
+    } catch (AsamanException e) {
+      throw switch (e.problem()) {
+        case Problem.InvalidInput(String file, int line, int column, Message message) ->
+            projectFiles.createBadSourceException(
+                file + ":" + line + ":" + column, message.withoutHints().oneLine());
+        case Problem.BadFile(String file, Message message)
+            when projectFiles.requestedPaths.contains(ArchiveMemberPaths.normalize(file)) ->
+            projectFiles.createBadSourceException(file, message.withoutHints().oneLine());
+        default -> e;
+      };
+    }
+  }
+
+  private static StaticallyAnalyzedProject analyze(
+      TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
+    TomlTableReader buildSystem = pyproject.tableAt("build-system");
+    TomlTableReader backendSettings =
+        buildSystem
+                .optionalString("build-backend")
+                .equals(Optional.of(PyprojectBuildSystem.ASAMAN_BACKEND))
+            ? pyproject.tableAt("tool.asaman")
+            : buildSystem;
+    String backendModule =
+        backendSettings
+            .optionalString(backendSettings.equals(buildSystem) ? "build-backend" : "backend")
+            .orElse("setuptools")
+            .replaceFirst("(?s)[.:].*", "");
+    List<String> backendPaths = backendSettings.strings("backend-path");
+    Set<String> buildRequirementNames =
+        buildSystem.strings("requires").stream()
+            .map(line -> DeclaredRequirement.parse(line).requiredPackage().name())
+            .collect(Collectors.toSet());
+    BuildSimulationContext context =
+        new BuildSimulationContext(
+            projectFiles,
+            pyproject,
+            backendModule,
+            buildRequirementNames,
+            new PredictedWheelContents(),
+            new ProjectBuildScripts(projectFiles));
+    Optional<KnownBackend> declaredBackend =
+        KNOWN_BACKENDS.stream()
+            .filter(candidate -> candidate.modules().contains(backendModule))
+            .findFirst();
+    boolean isCustomBackend = declaredBackend.isEmpty() || !backendPaths.isEmpty();
+    if (isCustomBackend) {
+      context.predictedContents().markIncomplete();
+      backendPaths.forEach(path ->
+          context
+              .buildScripts()
+              .addEntryScript(ArchiveMemberPaths.join(path, backendModule + ".py")));
+      backendPaths.stream()
+          .map(path -> ArchiveMemberPaths.join(path, backendModule))
+          .flatMap(path -> projectFiles.listFiles(path).stream())
+          .forEach(context.buildScripts()::addEntryScript);
+    }
+    // An unknown backend usually wraps a known backend, so look for a known backend in the build
+    // requirements.
+    KnownBackend backend =
+        declaredBackend
+            .or(() ->
+                KNOWN_BACKENDS.stream()
+                    .filter(candidate -> buildRequirementNames.contains(candidate.name()))
+                    .findFirst())
+            .orElse(
+                new KnownBackend(
+                    FallbackBackendSimulator.BACKEND_NAME,
+                    Set.of(),
+                    new FallbackBackendSimulator()));
+    DeclaredProjectMetadata metadata = backend.simulator().simulate(context);
+    if (isCustomBackend) {
+      context.predictedContents().compileTargets.inferFromNativeSources(projectFiles);
+      metadata =
+          DeclaredProjectMetadata.fromPyproject(
+              pyproject,
+              metadata
+                  .withoutVersion()
+                  .withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.unknown()));
+    }
+    pyproject
+        .flatten()
+        .forEach((key, value) -> {
+          if (value instanceof String path
+              && VERSION_FILE_KEY_PATTERN.matcher(String.join(".", key)).matches()) {
+            context.predictedContents().versionFiles.add(ArchiveMemberPaths.normalize(path));
+          }
+        });
+    readSetuptoolsScmSettings(context);
+    context
+        .predictedContents()
+        .addOptionalPackageFiles(projectFiles, context.predictedContents()::isVersionFile);
+    context.predictedContents().removeShadowingFiles();
+    GitAttributes gitAttributes = new GitAttributes(projectFiles);
+    context.predictedContents().sdistOmissionFilter =
+        context.predictedContents().sdistOmissionFilter.or(gitAttributes::isExportIgnored);
+    return new StaticallyAnalyzedProject(
+        projectFiles.tree,
+        projectFiles.release,
+        pyproject,
+        backend.name(),
+        context.predictedContents(),
+        metadata,
+        context.buildScripts(),
+        projectFiles.requestedPaths,
+        gitAttributes);
+  }
+
+  private static void readSetuptoolsScmSettings(BuildSimulationContext context) {
+    TomlTableReader toolTable = context.pyproject().tableAt("tool");
+    TomlTableReader scmSettings =
+        toolTable.tableAt(toolTable.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+    // `write_to` is relative to the repository root. Strip one leading directory for each `..` in
+    // `root` to make the path relative to the project.
+    int depthBelowRoot =
+        scmSettings.isString("root")
+            ? ArchiveMemberPaths.normalize(scmSettings.string("root")).split("\\.\\.", -1).length
+                - 1
+            : 0;
+    Optional<String> writeToPath =
+        scmSettings
+            .optionalString("write_to")
+            .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depthBelowRoot, 20) + "}", ""));
+    PredictedWheelContents predictedContents = context.predictedContents();
+    writeToPath.ifPresent(predictedContents.versionFiles::add);
+    if (context.buildRequirementNames().contains("setuptools-scm")) {
+      predictedContents.addVersionTemplate(
+          writeToPath, scmSettings.optionalString("write_to_template"));
+      predictedContents.addVersionTemplate(
+          scmSettings.optionalString("version_file"),
+          scmSettings.optionalString("version_file_template"));
+    }
+  }
+
+  /// Returns a copy that uses the given file tree, without analyzing the settings again.
+  public StaticallyAnalyzedProject withFiles(FileTree newFiles) {
+    return new StaticallyAnalyzedProject(
+        newFiles,
+        release,
+        pyproject,
+        backendName,
+        predictedContents,
+        metadata,
+        buildScripts,
+        settingsPaths,
+        gitAttributes);
+  }
+
+  /// Returns true if the project name in the build settings matches the release. Returns false if
+  /// build code computes the name.
+  public boolean declaresReleaseName() {
+    return metadata.name().filter(release::hasName).isPresent();
+  }
+
+  public boolean usesAnyBackend(String... backendNames) {
+    return List.of(backendNames).contains(backendName);
+  }
+
+  /// Returns true if the backend is setuptools or unknown, so a build may generate files such as
+  /// `.egg-info`.
+  public boolean mayUseSetuptools() {
+    return usesAnyBackend(
+        SetuptoolsBackendSimulator.BACKEND_NAME, FallbackBackendSimulator.BACKEND_NAME);
+  }
+
+  /// Returns the package names listed in `build-system.requires`.
+  public Stream<String> buildRequirementNames() {
+    return pyproject.tableAt("build-system").strings("requires").stream()
+        .map(line -> DeclaredRequirement.parse(line).requiredPackage().name());
+  }
+
+  /// Returns true if the path matches a `license-files` pattern in `pyproject.toml`.
+  public boolean isDeclaredLicenseFile(String path) {
+    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
+    return Stream.of(pyproject.tableAt("project"), pyproject.tableAt("tool.setuptools"))
+        .filter(table -> !table.isTable("license-files"))
+        .flatMap(table -> table.stringOrStrings("license-files").stream().limit(100))
+        .anyMatch(pattern -> projectFiles.compileGlob(pattern).matches(path));
+  }
+}

@@ -1,0 +1,195 @@
+package org.asaman.proof.buildsystem.metadata;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// A dependency that a project declares.
+///
+/// @param text the requirement as shown in reports
+/// @param requiredPackage the name, extras and URL; the name holds the whole line if parsing failed
+/// @param versionAlternatives the version specifiers, of which at least one must match
+/// @param markers the environment markers, all of which must be true
+public record DeclaredRequirement(
+    String text,
+    RequiredPackage requiredPackage,
+    List<VersionSpecifierSet> versionAlternatives,
+    List<Marker> markers) {
+  /// The package that a requirement refers to, without version specifiers or markers.
+  public record RequiredPackage(String name, Set<String> extras, String url) {}
+
+  public static DeclaredRequirement parse(String line) {
+    String text = line.strip();
+    try {
+      Requirement requirement = Requirement.parse(text);
+      return new DeclaredRequirement(
+          text,
+          new RequiredPackage(
+              requirement.name().value(),
+              requirement.extras().stream().map(ProjectName::normalize).collect(Collectors.toSet()),
+              requirement.url().orElse("")),
+          List.of(requirement.specifier()),
+          requirement.marker().stream().map(DeclaredRequirement::normalizeMarker).toList());
+    } catch (IllegalArgumentException _) {
+      return new DeclaredRequirement(
+          text, new RequiredPackage(text, Set.of(), ""), List.of(), List.of());
+    }
+  }
+
+  /// Rewrites `platform_system` comparisons to the equivalent `sys_platform` comparisons, as uv
+  /// does.
+  private static Marker normalizeMarker(Marker marker) {
+    return switch (marker) {
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          new Marker.Compound(
+              operands.stream().map(DeclaredRequirement::normalizeMarker).toList(), operators);
+      case Marker.Comparison comparison
+          when variableNameOf(comparison).equals("platform_system")
+              && comparison.operator().matches("==|!=")
+              && literalValueOf(comparison)
+                  .matches("Windows|Darwin|Linux|AIX|Emscripten|Android") ->
+          Marker.parse(
+              "sys_platform %s '%s'"
+                  .formatted(
+                      comparison.operator(),
+                      literalValueOf(comparison)
+                          .replace("Windows", "win32")
+                          .toLowerCase(Locale.ROOT)));
+      case Marker.Comparison comparison -> comparison;
+    };
+  }
+
+  /// Parses the text of a requirements file, skipping comments and option lines.
+  public static Stream<DeclaredRequirement> parseRequirementsFile(String text) {
+    return text.replace("\\\n", " ")
+        .lines()
+        .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
+        .filter(line -> !line.isEmpty() && !line.startsWith("-"))
+        .map(DeclaredRequirement::parse);
+  }
+
+  /// Parses a table such as `[project.optional-dependencies]`, adding an `extra` marker to each
+  /// requirement.
+  ///
+  /// @param itemParser converts one item of an extra's list into requirements
+  public static Stream<DeclaredRequirement> parseExtrasTable(
+      TomlTableReader extrasTable, Function<String, Stream<DeclaredRequirement>> itemParser) {
+    return extrasTable.keys().stream()
+        .flatMap(extra ->
+            extrasTable.strings(extra).stream()
+                .flatMap(itemParser)
+                .map(requirement -> requirement.forExtra(extra)));
+  }
+
+  public static Stream<DeclaredRequirement> parseExtrasTable(TomlTableReader extrasTable) {
+    return parseExtrasTable(extrasTable, line -> Stream.of(parse(line)));
+  }
+
+  /// Parses the text of the `requires.txt` file in an `.egg-info` directory.
+  public static List<DeclaredRequirement> parseEggRequiresTxt(String text) {
+    List<DeclaredRequirement> requirements = new ArrayList<>();
+    String section = "";
+    for (String line : text.lines().map(String::strip).toList()) {
+      if (line.startsWith("[") && line.endsWith("]")) {
+        section = line.substring(1, line.length() - 1);
+      } else if (!line.isEmpty()) {
+        requirements.add(parse(line).forExtra(section));
+      }
+    }
+    return requirements;
+  }
+
+  public static Optional<VersionSpecifierSet> tryParseSpecifiers(String text) {
+    return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(text));
+  }
+
+  /// Returns a copy of this requirement that applies only for the given extra and marker.
+  ///
+  /// @param key a setuptools extras key of the form `extra`, `:marker` or `extra:marker`
+  public DeclaredRequirement forExtra(String key) {
+    String[] parts = key.split(":", 2);
+    return withMarker(parts.length > 1 ? parts[1] : "")
+        .withMarker(
+            parts[0].isBlank() ? "" : "extra == '" + parts[0].strip().replace(' ', '_') + "'");
+  }
+
+  public DeclaredRequirement withMarker(String marker) {
+    try {
+      return marker.isBlank() ? this : withMarker(normalizeMarker(Marker.parse(marker)));
+    } catch (IllegalArgumentException _) {
+      return new DeclaredRequirement(text, requiredPackage, List.of(), markers);
+    }
+  }
+
+  DeclaredRequirement withMarker(Marker marker) {
+    return new DeclaredRequirement(
+        text + (markers.isEmpty() ? "; " : " and ") + marker,
+        requiredPackage,
+        versionAlternatives,
+        Stream.concat(markers.stream(), Stream.of(marker)).toList());
+  }
+
+  /// Returns the extra names in this requirement's markers, such as `test` for `extra == 'test'`.
+  public Stream<String> extras() {
+    return comparisons()
+        .filter(comparison -> variableNameOf(comparison).equals("extra"))
+        .map(DeclaredRequirement::literalValueOf);
+  }
+
+  /// Returns true if this requirement may apply even when no extras are requested.
+  public boolean mayApplyWithoutExtras() {
+    return markers.stream().allMatch(DeclaredRequirement::mayHoldWithoutExtras);
+  }
+
+  private static boolean mayHoldWithoutExtras(Marker marker) {
+    return switch (marker) {
+      case Marker.Comparison comparison ->
+          !variableNameOf(comparison).equals("extra")
+              || !comparison.operator().equals("==")
+              || literalValueOf(comparison).isEmpty();
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          operators.contains("or")
+              ? operands.stream().anyMatch(DeclaredRequirement::mayHoldWithoutExtras)
+              : operands.stream().allMatch(DeclaredRequirement::mayHoldWithoutExtras);
+    };
+  }
+
+  public boolean isValid() {
+    return !versionAlternatives.isEmpty();
+  }
+
+  public boolean isOptional() {
+    return extras().findAny().isPresent();
+  }
+
+  Stream<Marker.Comparison> comparisons() {
+    return markers.stream().flatMap(DeclaredRequirement::comparisons);
+  }
+
+  private static Stream<Marker.Comparison> comparisons(Marker marker) {
+    return switch (marker) {
+      case Marker.Comparison comparison -> Stream.of(comparison);
+      case Marker.Compound(List<Marker> operands, _) ->
+          operands.stream().flatMap(DeclaredRequirement::comparisons);
+    };
+  }
+
+  static String variableNameOf(Marker.Comparison comparison) {
+    return (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
+  }
+
+  static String literalValueOf(Marker.Comparison comparison) {
+    return (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
+  }
+}

@@ -1,0 +1,59 @@
+package org.asaman.proof.buildsystem.metadata;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// A list from a project's build settings, such as the requirements, that static analysis may
+/// determine only in part.
+///
+/// @param certainItems the items present in every build
+/// @param possibleItems the certain items, plus the items present only under some conditions
+/// @param mayHaveUnknownItems true if build code may add further items
+public record PartiallyKnownList<T>(
+    List<T> certainItems, List<T> possibleItems, boolean mayHaveUnknownItems) {
+  public static <T> PartiallyKnownList<T> of(Collection<T> items) {
+    return new PartiallyKnownList<>(List.copyOf(items), List.copyOf(items), false);
+  }
+
+  public static <T> PartiallyKnownList<T> unknown() {
+    return new PartiallyKnownList<>(List.of(), List.of(), true);
+  }
+
+  public static <T> PartiallyKnownList<T> concat(Stream<PartiallyKnownList<T>> parts) {
+    List<PartiallyKnownList<T>> lists = parts.toList();
+    return new PartiallyKnownList<>(
+        lists.stream().flatMap(part -> part.certainItems.stream()).toList(),
+        lists.stream().flatMap(part -> part.possibleItems.stream()).toList(),
+        lists.stream().anyMatch(PartiallyKnownList::mayHaveUnknownItems));
+  }
+
+  public PartiallyKnownList<T> plus(PartiallyKnownList<T> other) {
+    return concat(Stream.of(this, other));
+  }
+
+  public PartiallyKnownList<T> withoutUnknownItems() {
+    return new PartiallyKnownList<>(certainItems, possibleItems, false);
+  }
+
+  public PartiallyKnownList<T> asUncertain() {
+    return new PartiallyKnownList<>(List.of(), possibleItems, mayHaveUnknownItems);
+  }
+
+  public boolean isFullyKnown() {
+    return !mayHaveUnknownItems && new HashSet<>(certainItems).containsAll(possibleItems);
+  }
+
+  public <R> PartiallyKnownList<R> flatMap(Function<T, Stream<R>> mapper) {
+    return new PartiallyKnownList<>(
+        certainItems.stream().flatMap(mapper).toList(),
+        possibleItems.stream().flatMap(mapper).toList(),
+        mayHaveUnknownItems);
+  }
+
+  public <R> PartiallyKnownList<R> map(Function<T, R> mapper) {
+    return flatMap(item -> Stream.of(mapper.apply(item)));
+  }
+}

@@ -1,0 +1,245 @@
+package org.asaman.proof.buildsystem.metadata;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+
+/// Compares sets of requirements by meaning rather than by text, because build backends rewrite
+/// version specifiers and markers.
+///
+/// [MarkerImplicationSolver] compares the markers.
+public final class RequirementSetComparer {
+  private static final int MAX_STEPS = 4_000_000;
+  private static final int MAX_CANDIDATES_PER_PACKAGE = 200;
+  private static final int MAX_EXPANDED_REQUIREMENTS = 20_000;
+  private static final int MAX_EXTRA_NESTING_DEPTH = 6;
+  private static final Pattern VERSION_PATTERN = Pattern.compile("\\d[\\w.!+-]*");
+  private static final Pattern RELEASE_SEGMENT_PATTERN =
+      Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
+
+  private static final Marker ALWAYS_TRUE_MARKER = Marker.parse("python_version >= '0'");
+  private static final Marker ALWAYS_FALSE_MARKER = Marker.parse("python_version < '0'");
+
+  private final String projectName;
+  private final Optional<VersionSpecifierSet> requiresPython;
+  private final List<DeclaredRequirement> requirements;
+  private final Map<DeclaredRequirement.RequiredPackage, List<DeclaredRequirement>>
+      requirementsByPackage;
+  private long stepCount;
+
+  /// Creates a comparer for the requirements of one project.
+  ///
+  /// @param requiresPython the supported Python versions; a backend may drop a marker that is true
+  ///   for every supported version
+  public RequirementSetComparer(
+      Collection<DeclaredRequirement> requirements,
+      ProjectName projectName,
+      Optional<VersionSpecifierSet> requiresPython) {
+    this.projectName = projectName.value();
+    this.requiresPython = requiresPython;
+    this.requirements = List.copyOf(requirements);
+    requirementsByPackage =
+        expandSelfReferences(this.requirements).stream()
+            .collect(Collectors.groupingBy(DeclaredRequirement::requiredPackage));
+  }
+
+  /// Returns the elements of `otherRequirements` that this comparer's requirements do not imply.
+  public List<DeclaredRequirement> findUncovered(List<DeclaredRequirement> otherRequirements) {
+    return otherRequirements.stream()
+        .filter(requirement ->
+            !covers(requirement)
+                && !(isSelfReference(requirement)
+                    && resolveSelfReference(requirement, requirements).allMatch(this::covers)
+                    && resolveSelfReference(requirement, otherRequirements).allMatch(this::covers)))
+        .toList();
+  }
+
+  /// Returns the published requirements that the project does not declare. Unlike [#findUncovered],
+  /// also reports an undeclared package whose marker matches no supported Python, because backends
+  /// never add such requirements.
+  public List<DeclaredRequirement> findUndeclared(List<DeclaredRequirement> publishedRequirements) {
+    Set<DeclaredRequirement> uncoveredRequirements =
+        new HashSet<>(findUncovered(publishedRequirements));
+    return publishedRequirements.stream()
+        .filter(requirement ->
+            uncoveredRequirements.contains(requirement)
+                || (!isSelfReference(requirement)
+                    && !requirementsByPackage.containsKey(requirement.requiredPackage())))
+        .toList();
+  }
+
+  private boolean isSelfReference(DeclaredRequirement requirement) {
+    return requirement.requiredPackage().name().equals(projectName)
+        && requirement.requiredPackage().url().isEmpty()
+        && !requirement.mayApplyWithoutExtras();
+  }
+
+  /// Returns the requirements plus the expansion of self-references such as `myproject[test]`.
+  /// hatchling replaces each self-reference with the requirements of that extra.
+  private List<DeclaredRequirement> expandSelfReferences(
+      List<DeclaredRequirement> declaredRequirements) {
+    List<DeclaredRequirement> expandedRequirements = new ArrayList<>(declaredRequirements);
+    declaredRequirements.stream()
+        .filter(this::isSelfReference)
+        .flatMap(selfReference -> resolveSelfReference(selfReference, declaredRequirements))
+        .limit(MAX_EXPANDED_REQUIREMENTS)
+        .forEach(expandedRequirements::add);
+    return expandedRequirements;
+  }
+
+  private Stream<DeclaredRequirement> resolveSelfReference(
+      DeclaredRequirement selfReference, List<DeclaredRequirement> declaredRequirements) {
+    List<DeclaredRequirement> expandedRequirements = new ArrayList<>();
+    List<DeclaredRequirement> currentLevel = List.of(selfReference);
+    for (int depth = 0; depth < MAX_EXTRA_NESTING_DEPTH && !currentLevel.isEmpty(); depth++) {
+      List<DeclaredRequirement> nextLevel = new ArrayList<>();
+      for (DeclaredRequirement parentReference : currentLevel) {
+        stepCount +=
+            (long) declaredRequirements.size() * parentReference.requiredPackage().extras().size();
+        if (isStepLimitExceeded()) {
+          return Stream.of(selfReference);
+        }
+        for (DeclaredRequirement requirement : declaredRequirements) {
+          for (String extra : parentReference.requiredPackage().extras()) {
+            if (requirement.extras().anyMatch(extra::equals)) {
+              stepCount += 100;
+              List<Marker> markers = new ArrayList<>(parentReference.markers());
+              requirement.markers().forEach(marker -> markers.add(substituteExtra(marker, extra)));
+              (isSelfReference(requirement) ? nextLevel : expandedRequirements)
+                  .add(
+                      new DeclaredRequirement(
+                          requirement.text(),
+                          requirement.requiredPackage(),
+                          requirement.versionAlternatives(),
+                          markers));
+            }
+          }
+        }
+      }
+      currentLevel = nextLevel;
+    }
+    return expandedRequirements.stream();
+  }
+
+  /// Returns true once the comparison has exceeded [#MAX_STEPS]. After that, specifiers and markers
+  /// match only if they are identical.
+  private boolean isStepLimitExceeded() {
+    return stepCount > MAX_STEPS;
+  }
+
+  private static Marker substituteExtra(Marker marker, String extra) {
+    return switch (marker) {
+      case Marker.Compound(List<Marker> operands, List<String> operators) ->
+          new Marker.Compound(
+              operands.stream().map(operand -> substituteExtra(operand, extra)).toList(),
+              operators);
+      case Marker.Comparison comparison
+          when DeclaredRequirement.variableNameOf(comparison).equals("extra")
+              && comparison.operator().matches("==|!=") ->
+          DeclaredRequirement.literalValueOf(comparison).equals(extra)
+                  == comparison.operator().equals("==")
+              ? ALWAYS_TRUE_MARKER
+              : ALWAYS_FALSE_MARKER;
+      // This comparison tests the extra being expanded, not the extra that the user requested.
+      // Replace it with a placeholder that cannot match an ordinary `extra` comparison.
+      case Marker.Comparison comparison
+          when DeclaredRequirement.variableNameOf(comparison).equals("extra") ->
+          new Marker.Comparison(
+              Marker.Operand.variable("extra " + extra),
+              "==",
+              Marker.Operand.literal(comparison.toString()));
+      case Marker.Comparison comparison -> comparison;
+    };
+  }
+
+  private boolean covers(DeclaredRequirement requirement) {
+    List<DeclaredRequirement> candidates =
+        requirementsByPackage.getOrDefault(requirement.requiredPackage(), List.of()).stream()
+            .limit(MAX_CANDIDATES_PER_PACKAGE)
+            .filter(candidate ->
+                candidate.versionAlternatives().equals(requirement.versionAlternatives())
+                    || (!isStepLimitExceeded()
+                        && allowSameVersions(
+                            candidate.versionAlternatives(), requirement.versionAlternatives())))
+            .toList();
+    if (candidates.stream()
+        .anyMatch(candidate ->
+            candidate.markers().isEmpty()
+                ? requirement.markers().isEmpty()
+                : candidate.markers().equals(requirement.markers()))) {
+      return true;
+    }
+    MarkerImplicationSolver solver = new MarkerImplicationSolver(requiresPython);
+    boolean isImplied = !isStepLimitExceeded() && solver.implies(requirement, candidates);
+    stepCount += solver.stepCount();
+    return isImplied;
+  }
+
+  /// Returns true if both lists allow the same versions. A list allows a version if any of its
+  /// specifier sets does.
+  public static boolean allowSameVersions(
+      List<VersionSpecifierSet> first, List<VersionSpecifierSet> second) {
+    String combinedText = first + " " + second;
+    return first.isEmpty() == second.isEmpty()
+        && combinedText.length() < 2000
+        && mentionsPrerelease(first) == mentionsPrerelease(second)
+        && generateBoundaryVersions(combinedText)
+            .flatMap(text -> Version.tryParse(text).stream())
+            .allMatch(version ->
+                first.stream().anyMatch(specifiers -> specifiers.contains(version))
+                    == second.stream().anyMatch(specifiers -> specifiers.contains(version)));
+  }
+
+  /// Returns true if any specifier contains a pre-release version, which makes installers accept
+  /// pre-releases.
+  private static boolean mentionsPrerelease(List<VersionSpecifierSet> specifierSets) {
+    return VERSION_PATTERN
+        .matcher(specifierSets.toString())
+        .results()
+        .flatMap(match -> Version.tryParse(match.group()).stream())
+        .anyMatch(Version::isPrerelease);
+  }
+
+  /// Returns the versions found in the text, plus versions just below and above each, as sample
+  /// values for comparing specifiers.
+  public static Stream<String> generateBoundaryVersions(String text) {
+    Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
+    VERSION_PATTERN
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .forEach(version -> {
+          boundaryVersions.add(version);
+          Matcher releaseMatcher = RELEASE_SEGMENT_PATTERN.matcher(version);
+          String prefix = "";
+          for (String part :
+              releaseMatcher.lookingAt()
+                  ? (releaseMatcher.group() + ".0").split("\\.")
+                  : new String[0]) {
+            long number = Long.parseLong(part);
+            boundaryVersions.addAll(
+                List.of(
+                    prefix + number,
+                    prefix + (number + 1),
+                    prefix + number + ".0.0.1",
+                    prefix + Math.max(0, number - 1) + ".999"));
+            prefix += part + ".";
+          }
+        });
+    return boundaryVersions.stream();
+  }
+}

@@ -1,0 +1,163 @@
+package org.asaman.proof.check.commit;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.commons.io.FilenameUtils;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Verifies the Cython-generated files of a release by running Cython on the commit's `.pyx` files
+/// in the sandbox. A file passes if the output is byte-identical.
+///
+/// The untrusted release determines only the Cython version and which of a few fixed commands runs.
+record CythonGeneratedFileVerifier(
+    Release release,
+    ReleaseFilesWithGitBlobIds releaseFiles,
+    CommitFileTree commitFiles,
+    PublishedWheelRebuilder rebuilder,
+    ReleaseToCommitFindingCollector collector) {
+  /// Matches C and C++ file paths that Cython cannot mistake for a command-line option or a glob.
+  private static final Pattern SAFE_OUTPUT_PATH = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
+
+  private static final List<String> LANGUAGE_LEVEL_OPTIONS = List.of("", "-3");
+  private static final int HEAD_BYTES = 100;
+  private static final String BACKEND_FILE_NAME = "cython_backend.py";
+
+  private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
+    /// Formats this job as a line of the `jobs` file: the output path, the Python module to run,
+    /// and the module's arguments.
+    String formatJobLine(String languageLevelOption) {
+      String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
+      return String.join(
+          " ",
+          outputPath,
+          usesCythonize ? "Cython.Build.Cythonize" : compiler,
+          languageLevelOption,
+          toPyxPath(outputPath));
+    }
+  }
+
+  /// Regenerates the release's unverified Cython output and clears the finding for each identical
+  /// file.
+  ///
+  /// @param alreadyBuiltPaths the paths to skip, because the commit's regular build produces them
+  void verify(Set<String> alreadyBuiltPaths, Path workDirectory)
+      throws IOException, InterruptedException {
+    List<CythonJob> jobs = findJobs(alreadyBuiltPaths);
+    if (jobs.isEmpty()) {
+      return;
+    }
+    // Use only one Cython version. Otherwise a release could trigger an unlimited number of builds.
+    Version cythonVersion = jobs.getFirst().cythonVersion();
+    jobs.removeIf(job -> !job.cythonVersion().equals(cythonVersion));
+    PublishedWheelRebuilder.ToolSelection.Resolved tools =
+        new PublishedWheelRebuilder.ToolSelection.Resolved(
+            List.of("cython==" + cythonVersion, "setuptools"),
+            commitFiles.commit().time().plus(Duration.ofDays(1)));
+    Path wrapperProject = createWrapperProject(workDirectory);
+    for (String languageLevelOption : LANGUAGE_LEVEL_OPTIONS) {
+      Files.write(
+          wrapperProject.resolve("jobs"),
+          jobs.stream().map(job -> job.formatJobLine(languageLevelOption)).toList());
+      Path outputDirectory = Files.createTempDirectory(workDirectory, "out");
+      Path archive =
+          rebuilder.buildSdist(
+              rebuilder.readFolder(
+                  wrapperProject, release, PackageBuildConfig.NONE, outputDirectory),
+              tools,
+              BuildVariant.NONE,
+              outputDirectory);
+      Map<String, FileContentFingerprint> generatedFingerprints;
+      try (ReleaseFilesWithGitBlobIds generatedFiles =
+          ReleaseFilesWithGitBlobIds.read(
+              String.valueOf(archive.getFileName()), archive, rebuilder.store())) {
+        generatedFingerprints =
+            generatedFiles.files().paths().stream()
+                .collect(Collectors.toMap(path -> path, generatedFiles.files()::fingerprint));
+      }
+      for (CythonJob job : List.copyOf(jobs)) {
+        FileContentFingerprint fingerprint = generatedFingerprints.get(job.outputPath());
+        if (fingerprint != null
+            && fingerprint.equals(releaseFiles.files().fingerprint(job.outputPath()))) {
+          collector.markExplained(job.outputPath());
+          jobs.remove(job);
+        } else if (fingerprint != null) {
+          collector.findings.addUncheckedFile(
+              job.outputPath(), "Cython " + cythonVersion + " gives other content");
+        }
+      }
+      if (jobs.isEmpty()) {
+        return;
+      }
+    }
+  }
+
+  private List<CythonJob> findJobs(Set<String> alreadyBuiltPaths) {
+    Set<String> paths =
+        collector.findings.sortedFindings().stream()
+            .filter(finding -> finding.type() == FindingType.NOT_CHECKED)
+            .map(VerificationFinding::path)
+            .filter(SAFE_OUTPUT_PATH.asMatchPredicate())
+            .filter(
+                path -> !alreadyBuiltPaths.contains(path) && commitFiles.hasFile(toPyxPath(path)))
+            .collect(Collectors.toSet());
+    List<CythonJob> jobs = new ArrayList<>();
+    if (releaseFiles.files() instanceof SdistFileTree sdist && !paths.isEmpty()) {
+      sdist.forEachFile((path, in) -> {
+        if (paths.contains(path)) {
+          byte[] head = in.readNBytes(HEAD_BYTES);
+          boolean usesCythonize =
+              FileContentClassifier.decodeLatin1(head).contains("BEGIN: Cython Metadata");
+          CythonGeneratedFileDetector.parseCythonVersion(head)
+              .ifPresent(version -> jobs.add(new CythonJob(path, version, usesCythonize)));
+        }
+      });
+    }
+    return jobs;
+  }
+
+  private static String toPyxPath(String outputPath) {
+    return FilenameUtils.removeExtension(outputPath) + ".pyx";
+  }
+
+  /// Creates a Python project that contains the commit's files and a build backend that runs Cython
+  /// on them.
+  private Path createWrapperProject(Path workDirectory) throws IOException {
+    Path wrapperProject = Files.createDirectory(workDirectory.resolve("cython"));
+    commitFiles.commit().export(Files.createDirectory(wrapperProject.resolve("tree")));
+    Files.writeString(
+        wrapperProject.resolve(BACKEND_FILE_NAME),
+        ClasspathResources.text("proof/check/source/" + BACKEND_FILE_NAME));
+    Files.writeString(
+        wrapperProject.resolve("pyproject.toml"),
+        "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");
+    Files.writeString(
+        wrapperProject.resolve("PKG-INFO"),
+        "Metadata-Version: 2.1\nName: %s\nVersion: %s\n"
+            .formatted(release.name().value(), release.version()));
+    Files.writeString(
+        wrapperProject.resolve("name"),
+        release.name().value().replace('-', '_') + "-" + release.version());
+    Files.writeString(wrapperProject.resolve("folder"), commitFiles.projectDirectory());
+    return wrapperProject;
+  }
+}

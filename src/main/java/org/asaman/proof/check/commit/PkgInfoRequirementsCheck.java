@@ -1,0 +1,71 @@
+package org.asaman.proof.check.commit;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Checks that an sdist's `PKG-INFO` declares the same requirements as the wheel built from the
+/// commit.
+///
+/// Since metadata version 2.2, uv reads an sdist's requirements from `PKG-INFO` instead of from the
+/// built wheel.
+final class PkgInfoRequirementsCheck {
+  private static final String PKG_INFO = "PKG-INFO";
+  private static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
+
+  private PkgInfoRequirementsCheck() {}
+
+  /// Returns a finding if `PKG-INFO` differs from the `METADATA` of the commit's wheel. The finding
+  /// is only informational if just the formatting differs, or if `Requires-Dist` is declared
+  /// dynamic.
+  static Optional<VerificationFinding> compare(
+      WheelName wheelName,
+      SdistFileTree sdist,
+      WheelFileTree commitWheel,
+      Supplier<StaticallyAnalyzedProject> commitProject) {
+    PathMappedFileTree installedFiles = commitWheel.toInstalledLayout(wheelName.release());
+    byte[] pkgInfo = sdist.readBytes(PKG_INFO).orElse(new byte[0]);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(pkgInfo);
+    if (!sdist.hasFile(PKG_INFO)
+        || String.join(",", headers.values("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
+        || installedFiles
+            .readBytes(METADATA)
+            .filter(
+                wheelMetadata -> WheelEquivalenceCheck.isEquivalentMetadata(pkgInfo, wheelMetadata))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    PublishedAndExpectedFileTrees fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndRebuild(
+            wheelName,
+            new PathMappedFileTree(sdist, new TreeMap<>(Map.of(METADATA, PKG_INFO))),
+            installedFiles,
+            commitProject);
+    FindingCollector findings = new FindingCollector();
+    boolean differs = findings.addMetadataMismatch(fileTrees, METADATA, PKG_INFO);
+    if (!differs) {
+      findings.addChangedFile(FindingType.REQUIREMENTS, fileTrees, METADATA, PKG_INFO);
+    }
+    VerificationFinding finding =
+        fileTrees.attachFingerprint(
+            findings.sortedFindings().getFirst().withType(FindingType.NOT_BUILT_FROM_COMMIT),
+            sdist,
+            METADATA);
+    return Optional.of(
+        differs && headers.values("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
+            ? finding
+            : finding.asNote());
+  }
+}

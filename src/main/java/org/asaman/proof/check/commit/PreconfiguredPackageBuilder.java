@@ -1,0 +1,79 @@
+package org.asaman.proof.check.commit;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.proof.result.recipe.BuildToolVersionConstrainer;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Builds source packages with a fixed choice of build tools and options.
+///
+/// @param tools the build tool versions
+/// @param recipe the options of an earlier rebuild, or empty to build as an installer would
+record PreconfiguredPackageBuilder(
+    ToolSelection.Resolved tools,
+    PublishedWheelRebuilder rebuilder,
+    Optional<RebuildRecipe> recipe) {
+  private static final SdistFileListing EMPTY_LISTING =
+      new SdistFileListing(new TreeMap<>(), Set.of());
+
+  /// Creates a builder that takes no settings from the release, and resolves build tools as of the
+  /// day after the commit.
+  ///
+  /// If the Python version was released later, its release date is used instead, because older
+  /// tools may not run on that Python.
+  static PreconfiguredPackageBuilder createDefault(
+      SourcePackage commit, PublishedWheelRebuilder rebuilder) {
+    Instant dayAfterCommit = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
+    return new PreconfiguredPackageBuilder(
+        new ToolSelection.Resolved(
+            List.of(),
+            PythonReleaseDates.releaseDate(rebuilder.interpreter().minorVersion())
+                .filter(dayAfterCommit::isBefore)
+                .orElse(dayAfterCommit)),
+        rebuilder,
+        Optional.empty());
+  }
+
+  PreconfiguredPackageBuilder withToolVersions(List<String> toolRequirements) {
+    return new PreconfiguredPackageBuilder(
+        new ToolSelection.Resolved(toolRequirements, tools.cutoff()), rebuilder, recipe);
+  }
+
+  /// Returns a copy of this builder that uses the newest build tools available at the cutoff date.
+  PreconfiguredPackageBuilder withUnpinnedTools() {
+    return withToolVersions(List.of());
+  }
+
+  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
+    return build(source, EMPTY_LISTING);
+  }
+
+  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistFileListing listing)
+      throws InterruptedException {
+    return recipe.isPresent()
+        ? recipe.get().build(rebuilder, source, listing, tools)
+        : PublisherBuildSettings.ofPipBuild()
+            .build(rebuilder, source, listing, tools, Optional.empty(), Optional.empty());
+  }
+
+  /// Builds an sdist in `workDirectory` and returns its path.
+  Path buildSdist(SourcePackage source, Path workDirectory) throws InterruptedException {
+    return rebuilder.buildSdist(
+        BuildToolVersionConstrainer.addBuildConstraints(source, tools),
+        new ToolSelection.Resolved(source.config().extraBuildRequires(), tools.cutoff()),
+        BuildVariant.NONE,
+        workDirectory);
+  }
+}

@@ -1,0 +1,270 @@
+package org.asaman.proof.check.commit;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockHeader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.EggInfoMetadata;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
+import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
+import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingType;
+
+/// Compares an sdist with a Git commit without running a build, and checks that both would install
+/// the same files.
+///
+/// Only the commit's build configuration is trusted to justify a difference.
+record SdistToCommitComparer(
+    SdistFileTree sdist,
+    CommitFileTree commit,
+    StaticallyAnalyzedProject commitProject,
+    ReleaseToCommitFindingCollector collector) {
+
+  void compare() {
+    StaticallyAnalyzedProject sdistProject = analyzeSdist();
+    PublishedAndExpectedFileTrees fileTrees =
+        PublishedAndExpectedFileTrees.forSdistAndCommit(sdistProject, commitProject);
+    commit.prefetch(
+        sdist.paths().stream()
+            .flatMap(path -> Stream.of(path, path.replaceFirst("\\.mo$", ".po")))
+            .toList());
+    for (String path : sdist.paths()) {
+      if (!commit.hasFile(path) || !commit.fingerprint(path).equals(sdist.fingerprint(path))) {
+        commit
+            .findUnavailableSubmodule(path)
+            .ifPresentOrElse(
+                collector::reportUnavailableSubmodule, () -> classifyDifference(fileTrees, path));
+      }
+    }
+    sdist.linkTargets().forEach(this::checkLink);
+    comparePredictedWheelContents(fileTrees, sdistProject.predictedContents());
+    reportMissingBuildFiles(sdistProject);
+    reportMissingBuildLock();
+    checkModesAndEmptyDirectories(fileTrees);
+    collector.findings.attachMissingFingerprints(
+        finding -> fileTrees.attachFingerprint(finding, sdist, finding.path()));
+  }
+
+  /// Reads the sdist's build configuration. If that fails, reports a finding and falls back to the
+  /// commit's configuration.
+  private StaticallyAnalyzedProject analyzeSdist() {
+    try {
+      return StaticallyAnalyzedProject.analyze(sdist, commitProject.release());
+    } catch (AsamanException e) {
+      collector.findings.addUndeclaredInCommit(
+          "pyproject.toml", ProblemFormatter.oneLine(e.problem()));
+      return commitProject.withFiles(sdist);
+    }
+  }
+
+  private void classifyDifference(PublishedAndExpectedFileTrees fileTrees, String path) {
+    Optional<FindingType> findingType =
+        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
+            .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType);
+    if (findingType.equals(Optional.of(FindingType.STRAY_FILE))) {
+      collector.addStrayFile(path);
+    } else if (findingType.isPresent()) {
+      collector.markExplained(path);
+    } else if (collector.findings.addMetadataMismatch(fileTrees, path, path)) {
+      return;
+    } else if (commit.hasFile(path)) {
+      collector.findings.addChangedFile(FindingType.CHANGED_SINCE_COMMIT, fileTrees, path, path);
+      collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
+    } else if (CythonGeneratedFileDetector.hasCythonSource(path, commit)
+        && sdist
+            .readBytes(path)
+            .map(content -> CythonGeneratedFileDetector.parseCythonVersion(content).isPresent())
+            .orElse(true)) {
+      collector.findings.addUncheckedFile(
+          path, "it may be Cython's output, which only a build can confirm");
+    } else {
+      collector.findings.add(FindingType.NOT_IN_COMMIT, path);
+      collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
+    }
+  }
+
+  private void checkLink(String path, String target) {
+    // A symlink must match the commit even if the content is equal, because code that resolves its
+    // own path sees the link's target.
+    if (sdist.isSymlink(path)
+        && !collector.isStray(path)
+        && !commit
+            .findSymlinkTarget(path)
+            .map(linkTarget ->
+                ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(path), linkTarget))
+            .equals(Optional.of(target))) {
+      reportUndeclared(path, "a link to " + target);
+    }
+  }
+
+  private void checkModesAndEmptyDirectories(PublishedAndExpectedFileTrees fileTrees) {
+    sdist.paths().stream()
+        .filter(path ->
+            !collector.findings.hasFinding(path)
+                && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path))
+        .forEach(path ->
+            collector.findings.add(
+                ArchiveMemberFindingFactory.createExecutableBitFinding(path, true)));
+    for (String directory : sdist.emptyDirectories()) {
+      String path = ArchiveMemberPaths.normalize(directory);
+      if (!commit.hasDirectory(directory)
+          && !commit.isSubmodule(path)
+          && commitProject.buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))) {
+        collector.findings.add(
+            ArchiveMemberFindingFactory.createEmptyDirectoryFinding(directory, true, _ -> true));
+      }
+    }
+  }
+
+  private void comparePredictedWheelContents(
+      PublishedAndExpectedFileTrees fileTrees, PredictedWheelContents sdistContents) {
+    PredictedWheelContents commitContents = commitProject.predictedContents();
+    sdistContents
+        .files()
+        .forEach((installedPath, entry) -> {
+          PredictedWheelContents.PredictedFile commitEntry =
+              commitContents.files().get(installedPath);
+          if (commitEntry == null
+              ? commit.hasFile(entry.sourcePath())
+              : !commitEntry.sourcePath().equals(entry.sourcePath())) {
+            reportUndeclared(
+                entry.sourcePath(), "the source distribution installs it as " + installedPath);
+          }
+        });
+    commitContents
+        .compileTargets()
+        .findSourcesMissingFrom(sdistContents.compileTargets())
+        .filter(path -> commit.hasFile(path) && !sdist.hasFile(path))
+        .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
+    commitContents
+        .files()
+        .forEach((installedPath, entry) -> {
+          String sourcePath = entry.sourcePath();
+          PredictedWheelContents.PredictedFile sdistEntry =
+              sdistContents.files().get(installedPath);
+          if (!sdist.hasFile(sourcePath)) {
+            if (isExpectedInSdist(installedPath, entry)
+                && !commitContents.mayBeOmittedFromSdist(sourcePath)
+                && HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, sourcePath)
+                    .isEmpty()) {
+              collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, sourcePath);
+            }
+          } else if (isSelectedForWheel(entry)
+              && (sdistEntry == null
+                  || (!isSelectedForWheel(sdistEntry)
+                      && !FileExecutionRisk.isTestOrSample(installedPath)))) {
+            reportUndeclared(sourcePath, "the source distribution does not install it");
+          }
+        });
+  }
+
+  private static boolean isSelectedForWheel(PredictedWheelContents.PredictedFile entry) {
+    return entry.presence() == PredictedWheelContents.ExpectedPresence.ALWAYS
+        || entry.presence() == PredictedWheelContents.ExpectedPresence.LISTED;
+  }
+
+  /// Returns true if the sdist must contain this file of the commit. If a build script selects the
+  /// data files, as with Meson, the sdist is expected to contain the data files of every package.
+  private boolean isExpectedInSdist(
+      String installedPath, PredictedWheelContents.PredictedFile entry) {
+    return isSelectedForWheel(entry)
+        || (commitProject.predictedContents().isInstalledPathInPackage(installedPath)
+            && !FileExecutionRisk.isTestOrSample(installedPath)
+            && ((installedPath.endsWith(".py") && !isSetuptoolsDataFile(entry))
+                || (commitProject.usesAnyBackend("meson-python", "scikit-build-core", "unknown")
+                    && !installedPath.contains("/."))));
+  }
+
+  /// Returns true if setuptools treats the module as data, because its directory is not a package.
+  /// setuptools includes such a file only if the configuration lists it.
+  private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile module) {
+    return commitProject.usesAnyBackend("setuptools")
+        && module.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
+        && ArchiveMemberPaths.ancestorDirectories(module.sourcePath()).stream()
+            .filter(directory ->
+                commitProject.predictedContents().isSourcePathInPackage(directory + "__init__.py"))
+            .anyMatch(directory -> !commit.hasFile(directory + "__init__.py"));
+  }
+
+  /// Reports build scripts and configuration files that are in the commit but not in the sdist.
+  /// Without these files, the sdist may build differently.
+  private void reportMissingBuildFiles(StaticallyAnalyzedProject sdistProject) {
+    DeclaredProjectMetadata commitMetadata = commitProject.metadata();
+    DeclaredProjectMetadata sdistMetadata =
+        EggInfoMetadata.read(sdistProject).fillDynamicFields(sdistProject.metadata());
+    boolean isBuildConfigEquivalent =
+        commitProject.backendName().equals(sdistProject.backendName())
+            && commitProject
+                .buildRequirementNames()
+                .toList()
+                .equals(sdistProject.buildRequirementNames().toList())
+            && commitProject
+                .buildScripts()
+                .entryScripts()
+                .equals(sdistProject.buildScripts().entryScripts())
+            && commitProject.predictedContents().isIncomplete()
+                == sdistProject.predictedContents().isIncomplete()
+            && commitProject
+                .predictedContents()
+                .compileTargets()
+                .containsAllTargetsOf(sdistProject.predictedContents().compileTargets())
+            && new HashSet<>(sdistMetadata.entryPoints().certainItems())
+                .containsAll(commitMetadata.entryPoints().certainItems())
+            && new RequirementSetComparer(
+                    sdistMetadata.requirements().certainItems(),
+                    commitProject.release().name(),
+                    commitMetadata.requiresPython())
+                .findUncovered(commitMetadata.requirements().certainItems())
+                .isEmpty();
+    Stream.concat(
+            commitProject.settingsPaths().stream(),
+            commitProject.buildScripts().entryScripts().stream())
+        .filter(path -> commit.hasFile(path) && !sdist.hasFile(path))
+        .filter(path ->
+            !isBuildConfigEquivalent
+                || commitProject.buildScripts().entryScripts().contains(path)
+                || controlsBuild(path))
+        .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
+  }
+
+  /// Reports a finding if the sdist omits the commit's hermetic build lock file. Without that file,
+  /// a rebuild would not compare machine code byte for byte.
+  private void reportMissingBuildLock() {
+    String path = BuildLockFile.PROJECT_LOCK_NAME;
+    if (!sdist.hasFile(path)
+        && commit.hasFile(path)
+        && commit
+            .readBytes(path)
+            .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
+            .map(BuildLockHeader::isHermetic)
+            .orElse(true)) {
+      collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path);
+    }
+  }
+
+  private boolean controlsBuild(String configPath) {
+    TomlTableReader pyproject = commitProject.pyproject();
+    return configPath.equals("pyproject.toml")
+        ? pyproject.has("project") || pyproject.tableAt("build-system").has("build-backend")
+        : configPath.equals("setup.cfg") || configPath.equals("hatch.toml");
+  }
+
+  private void reportUndeclared(String path, String description) {
+    if (!collector.findings.hasFinding(path)) {
+      collector.findings.addUndeclaredInCommit(path, description);
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package org.asaman.proof.check.quick;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.DeclaredMachineCodeRule;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.rules.FindingExcerptLoader;
+import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
+import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelMemberSource.Kind;
+
+/// Checks that every file in a wheel is copied or generated from the project's source. Runs no
+/// build and no package code.
+public final class WheelToSdistComparer {
+  private static final List<String> REQUIRED_DIST_INFO_FILES =
+      List.of("METADATA", "WHEEL", "RECORD");
+
+  private final WheelFileTree wheel;
+  private final StaticallyAnalyzedProject source;
+  private final String distInfoDirectory;
+  private final PathMappedFileTree publishedFiles;
+  private final PathMappedFileTree expectedFiles;
+  private final PublishedAndExpectedFileTrees fileTrees;
+  private final FindingCollector findingCollector = new FindingCollector();
+  private final Map<String, WheelMemberSource> sourcesByMember = new TreeMap<>();
+  private final Supplier<Map<String, String>> sourcesByContent =
+      new Lazy<>(this::indexSourcesByContent);
+
+  private WheelToSdistComparer(
+      WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
+    this.wheel = wheel;
+    this.source = source;
+    distInfoDirectory = wheel.findDistInfoDirectory(name.release());
+    publishedFiles = wheel.toInstalledLayout(name.release());
+    expectedFiles = source.predictedContents().toInstalledTree(source.files());
+    fileTrees =
+        PublishedAndExpectedFileTrees.forWheelAndPrediction(
+            name, publishedFiles, expectedFiles, source);
+  }
+
+  /// Compares a wheel's files with the project's source, without building.
+  ///
+  /// @param source the project as read from an sdist or a Git commit
+  /// @throws AsamanException if the wheel cannot be read
+  public static QuickCheckResult compare(
+      WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
+    return new WheelToSdistComparer(name, wheel, source).run();
+  }
+
+  private QuickCheckResult run() {
+    expectedFiles.prefetch(publishedFiles.paths());
+    publishedFiles.originalPaths().forEach(this::traceToSource);
+    for (String member : wheel.paths()) {
+      if (wheel.isSymlink(member) || !sourcesByMember.containsKey(member)) {
+        sourcesByMember.put(
+            member, new WheelMemberSource(member, Kind.UNEXPLAINED, Optional.empty()));
+        findingCollector.add(
+            wheel.isSymlink(member) ? FindingType.LINK : FindingType.ADDED_FILE, member);
+      }
+    }
+    reportMissingFiles();
+    ArchiveMemberFindingFactory.findInstallPathCollisions(wheel)
+        .forEach(findingCollector::addIfAbsentOrInformational);
+    publishedFiles
+        .originalPaths()
+        .forEach((path, member) -> {
+          if (!findingCollector.hasFinding(member)
+              && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path)) {
+            findingCollector.add(
+                ArchiveMemberFindingFactory.createExecutableBitFinding(member, true));
+          }
+        });
+    wheel.emptyDirectories().stream()
+        .filter(directory ->
+            !DeclaredMachineCodeRule.isInBundledLibraryDirectory(source.release(), directory))
+        .forEach(directory ->
+            findingCollector.add(
+                ArchiveMemberFindingFactory.createEmptyDirectoryFinding(
+                    directory, true, publishedFiles::hasDirectory)));
+    Map<String, String> installPathsByMember = new HashMap<>();
+    publishedFiles
+        .originalPaths()
+        .forEach((path, member) -> installPathsByMember.put(member, path));
+    String nameAndVersion = distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "");
+    findingCollector.attachMissingFingerprints(finding -> {
+      String member = finding.path();
+      return fileTrees.attachFingerprint(
+          fileTrees.attachMatchingSdistPath(
+              finding, installPathsByMember.getOrDefault(member, member)),
+          wheel,
+          installPathsByMember.getOrDefault(
+              member,
+              !wheel.hasFile(member)
+                      && member.matches("\\Q" + nameAndVersion + "\\E\\.(data|dist-info)/.*")
+                  ? member.substring(nameAndVersion.length())
+                  : member));
+    });
+    List<VerificationFinding> findings =
+        FindingExcerptLoader.attachExcerptsFromArchive(findingCollector.sortedFindings(), wheel);
+    return new QuickCheckResult(
+            findings,
+            List.copyOf(sourcesByMember.values()),
+            source.predictedContents().isIncomplete() || source.buildScripts().mayWriteFiles())
+        .withBuildHook(
+            findings.stream().allMatch(VerificationFinding::isNote)
+                ? Optional.empty()
+                : source
+                    .buildScripts()
+                    .findFileWritingHook()
+                    .map(FindingCollector::sanitizeDetail));
+  }
+
+  private void traceToSource(String path, String member) {
+    if (expectedFiles.hasFile(path)
+        && publishedFiles.fingerprint(path).equals(expectedFiles.fingerprint(path))) {
+      sourcesByMember.put(
+          member,
+          new WheelMemberSource(
+              member, Kind.COPIED, Optional.of(expectedFiles.originalPath(path))));
+      return;
+    }
+    sourcesByMember.put(
+        member,
+        HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
+            .map(explanation ->
+                new WheelMemberSource(
+                    member,
+                    toSourceKind(explanation.findingType()),
+                    explanation.sourcePath(),
+                    Optional.of(explanation.ruleName())))
+            .orElseGet(() ->
+                new WheelMemberSource(
+                    member, Kind.UNEXPLAINED, reportUnexplainedFile(path, member))));
+    findingCollector.downgradeIfNeverLoaded(fileTrees, path, member);
+  }
+
+  private static Kind toSourceKind(FindingType rule) {
+    return rule == FindingType.BUILT_CODE
+        ? Kind.MACHINE_CODE
+        : rule == FindingType.LINE_ENDS
+                || rule == FindingType.COPY
+                || rule == FindingType.SOURCE_DOCUMENT
+            ? Kind.COPIED
+            : Kind.GENERATED;
+  }
+
+  /// Records a finding for a wheel file that does not match the source. Returns the path of the
+  /// corresponding source file, if there is one.
+  private Optional<String> reportUnexplainedFile(String path, String member) {
+    if (findingCollector.addMetadataMismatch(fileTrees, path, member)) {
+      return Optional.empty();
+    }
+    if (expectedFiles.hasFile(path)) {
+      findingCollector.addChangedFile(FindingType.CHANGED_FILE, fileTrees, path, member);
+      return Optional.of(expectedFiles.originalPath(path));
+    }
+    if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
+      findingCollector.add(
+          path.endsWith("/RECORD") ? FindingType.FOREIGN_RECORD : FindingType.MALFORMED_METADATA,
+          member);
+    } else if (DeclaredMachineCodeRule.isMachineCode(publishedFiles, path)
+        && findSourceWithSameContent(path).isEmpty()) {
+      findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, member);
+    } else if (FileExecutionRisk.runsAtPythonStartup(member)) {
+      findingCollector.add(
+          VerificationFinding.of(FindingType.ADDED_FILE, member)
+              .withHeadlineDetail(
+                  FindingCollector.describeFirstAddedLine(
+                      publishedFiles.readFirstBytes(path, 4096), new byte[0])));
+    } else {
+      Optional<String> generatorInput =
+          Optional.of(path.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))
+              .filter(inputPath -> !inputPath.equals(path))
+              .flatMap(fileTrees::findSourcePath);
+      Optional<String> relatedSource = generatorInput.or(() -> findSourceWithSameContent(path));
+      FindingType rule =
+          generatorInput.isPresent()
+              ? FindingType.GENERATED_FILE
+              : relatedSource.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
+      findingCollector.add(
+          VerificationFinding.of(rule, member)
+              .withHeadlineDetail(
+                  relatedSource
+                      .map(FindingCollector::sanitizeDetail)
+                      .map(FindingHeadlineDetail.SourceFile::new)));
+      return generatorInput;
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> findSourceWithSameContent(String path) {
+    FileContentFingerprint fingerprint = publishedFiles.fingerprint(path);
+    return Optional.ofNullable(sourcesByContent.get().get(fingerprint.normalizedSha256()))
+        .filter(_ -> fingerprint.size() > 0 && !path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
+  }
+
+  /// Maps the content hash of each sdist file to the file's path. Returns an empty map if the
+  /// source is a Git commit, to avoid fetching every file.
+  private Map<String, String> indexSourcesByContent() {
+    Map<String, String> paths = new HashMap<>();
+    if (source.files() instanceof SdistFileTree sdist) {
+      sdist
+          .paths()
+          .forEach(path -> paths.putIfAbsent(sdist.fingerprint(path).normalizedSha256(), path));
+    }
+    return paths;
+  }
+
+  /// Reports the expected files that the wheel lacks. A missing file can change behaviour, for
+  /// example when an import falls back to less secure code.
+  private void reportMissingFiles() {
+    Set<String> moduleDirectories =
+        publishedFiles.paths().stream()
+            .filter(path -> path.endsWith(".py"))
+            .map(ArchiveMemberPaths::parentDirectory)
+            .collect(Collectors.toSet());
+    source
+        .predictedContents()
+        .files()
+        .forEach((path, entry) -> {
+          boolean isRequired =
+              entry.presence() == PredictedWheelContents.ExpectedPresence.ALWAYS
+                  || (entry.presence() == PredictedWheelContents.ExpectedPresence.WITH_FOLDER
+                      && moduleDirectories.contains(ArchiveMemberPaths.parentDirectory(path)));
+          if (isRequired
+              && !publishedFiles.hasFile(path)
+              && HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path).isEmpty()) {
+            findingCollector.addMissingFile(
+                FindingType.MISSING_MODULE,
+                path.startsWith(WheelFileTree.DATA_DIRECTORY)
+                    ? distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "") + path
+                    : path);
+          }
+        });
+    REQUIRED_DIST_INFO_FILES.stream()
+        .map(distInfoDirectory::concat)
+        .filter(member -> !wheel.hasFile(member))
+        .forEach(member -> findingCollector.addMissingFile(FindingType.MALFORMED_METADATA, member));
+    if (!wheel.hasFile(distInfoDirectory + "entry_points.txt")) {
+      findingCollector.addMetadataMismatch(
+          fileTrees,
+          WheelFileTree.DIST_INFO_DIRECTORY + "entry_points.txt",
+          distInfoDirectory + "entry_points.txt");
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package org.asaman.proof.check.rules;
+
+import java.util.Set;
+
+/// Identifies which two file trees are compared, such as an sdist and its Git commit.
+public enum FileTreeComparisonKind {
+  /// Compares an sdist with its Git commit.
+  SOURCE,
+  /// Compares a published wheel with the contents predicted from its source, without running a
+  /// build.
+  CONTENTS,
+  /// Compares a published wheel with a wheel rebuilt from source.
+  REBUILD;
+
+  static final Set<FileTreeComparisonKind> ALL = Set.of(values());
+  static final Set<FileTreeComparisonKind> WHEEL_COMPARISONS = Set.of(CONTENTS, REBUILD);
+}

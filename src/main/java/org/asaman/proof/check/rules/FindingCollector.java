@@ -1,0 +1,270 @@
+package org.asaman.proof.check.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.proof.compare.diff.TextLineComparer;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Collects the findings from comparing an sdist with its commit, or a wheel with its source. Keeps
+/// one finding per file; a later finding replaces an earlier one.
+public final class FindingCollector {
+  private static final int MAX_DETAIL_CHARS = 200;
+  private static final int MAX_FILES_WITH_DIFF = 50;
+
+  private final Map<String, VerificationFinding> findingsByPath = new TreeMap<>();
+  private int diffCount;
+
+  public void add(FindingType findingType, String path) {
+    add(VerificationFinding.of(findingType, path));
+  }
+
+  public void addUncheckedFile(String path, String reason) {
+    add(
+        VerificationFinding.of(FindingType.NOT_CHECKED, path)
+            .withHeadlineDetail(new FindingHeadlineDetail.Remark(sanitizeDetail(reason))));
+  }
+
+  public void addUndeclaredInCommit(String path, String declaration) {
+    add(
+        VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
+            .withHeadlineDetail(
+                new FindingHeadlineDetail.ChangedDeclaration(sanitizeDetail(declaration))));
+  }
+
+  public void add(VerificationFinding finding) {
+    findingsByPath.merge(
+        finding.path(),
+        finding,
+        (existingFinding, newFinding) ->
+            newFinding.withFingerprint(newFinding.fingerprint().or(existingFinding::fingerprint)));
+  }
+
+  /// Adds the finding if the file has no finding yet, or only an informational one.
+  public void addIfAbsentOrInformational(VerificationFinding finding) {
+    findingsByPath.merge(
+        finding.path(),
+        finding,
+        (existingFinding, newFinding) -> existingFinding.isNote() ? newFinding : existingFinding);
+  }
+
+  public void addMissingFile(FindingType findingType, String path) {
+    add(new VerificationFinding(findingType, path, false, true, List.of()));
+  }
+
+  public void removeFinding(String path) {
+    findingsByPath.remove(path);
+  }
+
+  public boolean hasFinding(String path) {
+    return findingsByPath.containsKey(path);
+  }
+
+  /// Makes a file's finding informational if nothing executes or loads the file, as with a type
+  /// stub.
+  public void downgradeIfNeverLoaded(
+      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+    findingsByPath.computeIfPresent(
+        archivePath,
+        (_, finding) ->
+            NeverLoadedFileDetector.isNeverLoaded(trees, path) ? finding.asNote() : finding);
+  }
+
+  /// Applies `fingerprinter` to each finding that does not have a [FindingFingerprint] yet.
+  public void attachMissingFingerprints(UnaryOperator<VerificationFinding> fingerprinter) {
+    findingsByPath.replaceAll(
+        (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
+  }
+
+  /// Returns a copy of the finding with the hashes of the published file and its source file. If
+  /// the problem is not the file's content (a symlink, for example), the published hash also covers
+  /// the finding's type and detail.
+  public static VerificationFinding attachFingerprint(
+      VerificationFinding finding,
+      FileTree publishedFiles,
+      String path,
+      Optional<FileContentFingerprint> sourceFingerprint) {
+    String publishedHash =
+        publishedFiles.hasFile(finding.path())
+            ? publishedFiles.fingerprint(finding.path()).sha256()
+            : "";
+    boolean isAboutContent =
+        !finding.type().isAboutArchiveStructure()
+            && !Set.of(FindingType.LINK, FindingType.FILE_TYPE, FindingType.NOT_DECLARED_IN_COMMIT)
+                .contains(finding.type());
+    return finding.withFingerprint(
+        new FindingFingerprint(
+            path,
+            isAboutContent
+                ? publishedHash
+                : Digest.ofUtf8(
+                        publishedHash
+                            + finding.type()
+                            + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse(""))
+                    .hash(),
+            sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
+  }
+
+  /// Returns a copy of the finding with the hashes of the affected file, which has the same path in
+  /// `publishedFiles` and `sourceFiles`.
+  public static VerificationFinding attachFingerprint(
+      VerificationFinding finding, FileTree publishedFiles, FileTree sourceFiles) {
+    return attachFingerprint(
+        finding,
+        publishedFiles,
+        finding.path(),
+        Optional.of(finding.path()).filter(sourceFiles::hasFile).map(sourceFiles::fingerprint));
+  }
+
+  /// Returns all findings, including informational ones, most severe first.
+  public List<VerificationFinding> sortedFindings() {
+    return findingsByPath.values().stream().sorted(VerificationFinding.WORST_FIRST).toList();
+  }
+
+  /// Adds a finding for a file whose published content differs from the expected content. Only the
+  /// first [#MAX_FILES_WITH_DIFF] files get a line diff.
+  ///
+  /// @param path the file's path in `trees`
+  /// @param archivePath the file's path in the published archive
+  public void addChangedFile(
+      FindingType findingType,
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String archivePath) {
+    Optional<byte[]> publishedContent = trees.published.readBytes(path);
+    Optional<byte[]> expectedContent =
+        publishedContent.flatMap(_ -> trees.expected.readBytes(path));
+    add(
+        new VerificationFinding(
+                findingType,
+                archivePath,
+                true,
+                true,
+                expectedContent
+                    .filter(_ -> diffCount++ < MAX_FILES_WITH_DIFF)
+                    .map(bytes ->
+                        TextLineComparer.compareIgnoringLineEndings(
+                            archivePath, publishedContent.orElseThrow(), bytes))
+                    .filter(diffLines -> !diffLines.isEmpty())
+                    .orElseGet(() ->
+                        List.of(
+                            describeBinaryDifference(
+                                archivePath,
+                                trees.published.fingerprint(path),
+                                trees.expected.fingerprint(path)))))
+            .withHeadlineDetail(
+                expectedContent.flatMap(
+                    bytes -> describeFirstAddedLine(publishedContent.orElseThrow(), bytes))));
+  }
+
+  private static ArchiveDifference describeBinaryDifference(
+      String archivePath, FileContentFingerprint published, FileContentFingerprint expected) {
+    Function<FileContentFingerprint, String> formatSizeOrHash =
+        fingerprint ->
+            published.size() == expected.size()
+                ? fingerprint.sha256().substring(0, 12)
+                : fingerprint.size() + " bytes";
+    return new ArchiveDifference(
+        archivePath,
+        ArchiveDifference.Kind.BINARY,
+        published.equalsIgnoringLineEndings(expected)
+            ? "line ends"
+            : published.size() == expected.size() ? "hash" : "size",
+        formatSizeOrHash.apply(published),
+        formatSizeOrHash.apply(expected),
+        List.of());
+  }
+
+  /// Adds a finding that lists the unexpected and missing requirements or entry points in a
+  /// metadata file. Returns true if a finding was added.
+  public boolean addMetadataMismatch(
+      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+    Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =
+        RequirementAndEntryPointComparer.compareRequirements(trees, path);
+    Optional<RequirementAndEntryPointComparer.MetadataMismatch> metadataMismatch =
+        requirementMismatch
+            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, path))
+            .filter(mismatch -> !mismatch.isEmpty());
+    metadataMismatch.ifPresent(mismatch -> {
+      List<String> changedEntries =
+          Stream.concat(
+                  mismatch.unexpectedEntries().stream(),
+                  mismatch.missingEntries().stream().map("without "::concat))
+              .toList();
+      String detail =
+          sanitizeDetail(changedEntries.getFirst())
+              + (changedEntries.size() > 1 ? " and " + (changedEntries.size() - 1) + " more" : "");
+      List<String> diffLines =
+          Stream.concat(
+                  mismatch.unexpectedEntries().stream().map("-"::concat),
+                  mismatch.missingEntries().stream().map("+"::concat))
+              .map(FindingCollector::sanitizeDetail)
+              .toList();
+      boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
+      add(
+          new VerificationFinding(
+                  needsBuildToConfirm
+                      ? FindingType.NOT_CHECKED
+                      : trees.project().files() instanceof CommitFileTree
+                          ? FindingType.NOT_DECLARED_IN_COMMIT
+                          : requirementMismatch.isPresent()
+                              ? FindingType.REQUIREMENTS
+                              : FindingType.ENTRY_POINTS,
+                  archivePath,
+                  trees.published.hasFile(path),
+                  !trees.published.hasFile(path),
+                  List.of(
+                      new ArchiveDifference(
+                          archivePath,
+                          ArchiveDifference.Kind.METADATA,
+                          requirementMismatch.isPresent() ? "requirements" : "entry points",
+                          "",
+                          "",
+                          diffLines)))
+              .withHeadlineDetail(
+                  needsBuildToConfirm
+                      ? new FindingHeadlineDetail.Remark("only a build can confirm " + detail)
+                      : new FindingHeadlineDetail.ChangedDeclaration(detail)));
+    });
+    return metadataMismatch.isPresent();
+  }
+
+  public static Optional<FindingHeadlineDetail> describeFirstAddedLine(
+      byte[] publishedContent, byte[] expectedContent) {
+    return findFirstAddedLine(publishedContent, expectedContent)
+        .map(FindingCollector::sanitizeDetail)
+        .map(FindingHeadlineDetail.AddedLine::new);
+  }
+
+  public static Optional<String> findFirstAddedLine(
+      byte[] publishedContent, byte[] expectedContent) {
+    String text = new String(publishedContent, UTF_8);
+    Set<String> expectedLines =
+        new String(expectedContent, UTF_8).lines().collect(Collectors.toSet());
+    return text.indexOf(0) >= 0
+        ? Optional.empty()
+        : text.lines().filter(line -> !line.isBlank() && !expectedLines.contains(line)).findFirst();
+  }
+
+  public static String sanitizeDetail(String detail) {
+    return DisplayTextSanitizer.escape(
+        DisplayTextSanitizer.truncate(detail.strip(), MAX_DETAIL_CHARS));
+  }
+}

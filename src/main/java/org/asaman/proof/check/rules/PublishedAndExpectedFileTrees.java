@@ -1,0 +1,371 @@
+package org.asaman.proof.check.rules;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.archive.FileNameNormalizer;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.EggInfoMetadata;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
+/// from its source. Both trees use the same path layout; wheel files are keyed by install path.
+public final class PublishedAndExpectedFileTrees {
+  private static final int MAX_FILES_PER_MODULE = 8;
+  private static final int MAX_SAME_CONTENT_MATCHES = 50;
+  private static final int MAX_SAME_NAME_CANDIDATES = 2000;
+
+  final FileTreeComparisonKind comparisonKind;
+
+  /// The files of the published wheel or sdist that is being verified.
+  final FileTree published;
+
+  /// The trusted files to compare with: the Git commit, the predicted wheel contents or the rebuilt
+  /// wheel.
+  final FileTree expected;
+
+  final Optional<WheelName> wheelName;
+  private final Supplier<StaticallyAnalyzedProject> project;
+  private final Supplier<Set<String>> installedSourcePaths;
+  private final Supplier<Map<String, Set<String>>> pathsByModule =
+      new Lazy<>(this::indexPathsByModule);
+  final Supplier<Map<String, List<String>>> sourcePathsByFileName =
+      new Lazy<>(() ->
+          project().files().paths().stream()
+              .collect(Collectors.groupingBy(ArchiveMemberPaths::fileName)));
+  private final Supplier<Set<String>> packageDirectories = new Lazy<>(this::findPackageDirectories);
+  private final Supplier<Set<String>> caseCollidingPaths = new Lazy<>(this::findCaseCollidingPaths);
+  final Supplier<EggInfoMetadata> eggInfoMetadata =
+      new Lazy<>(() -> EggInfoMetadata.read(project()));
+  final Supplier<PythonImportScanner> expectedImports;
+  final Supplier<PythonImportScanner> publishedImports;
+
+  /// Caches whether every module in a source directory was copied to a wheel directory. The key is
+  /// `[sourceDirectory, wheelDirectory]`.
+  final Map<List<String>, Boolean> completePackageCopyCache = new HashMap<>();
+
+  private final Map<String, Map<String, List<String>>> sourcePathsByNameAndHash = new HashMap<>();
+
+  private PublishedAndExpectedFileTrees(
+      FileTreeComparisonKind comparisonKind,
+      FileTree published,
+      FileTree expected,
+      Optional<WheelName> wheelName,
+      Supplier<StaticallyAnalyzedProject> project,
+      List<PredictedWheelContents> predictions) {
+    this.comparisonKind = comparisonKind;
+    this.published = published;
+    this.expected = expected;
+    this.wheelName = wheelName;
+    this.project = project;
+    expectedImports = new Lazy<>(() -> new PythonImportScanner(expected));
+    publishedImports = new Lazy<>(() -> new PythonImportScanner(published));
+    installedSourcePaths =
+        new Lazy<>(() ->
+            predictions.stream()
+                .flatMap(prediction -> prediction.files().values().stream())
+                .map(PredictedWheelContents.PredictedFile::sourcePath)
+                .collect(Collectors.toSet()));
+  }
+
+  /// Creates the trees for comparing an sdist with its Git commit.
+  ///
+  /// @param sdist the untrusted sdist, whose build configuration is used only to predict which
+  ///   files would be installed
+  public static PublishedAndExpectedFileTrees forSdistAndCommit(
+      StaticallyAnalyzedProject sdist, StaticallyAnalyzedProject commit) {
+    return new PublishedAndExpectedFileTrees(
+        FileTreeComparisonKind.SOURCE,
+        sdist.files(),
+        commit.files(),
+        Optional.empty(),
+        () -> commit,
+        List.of(sdist.predictedContents(), commit.predictedContents()));
+  }
+
+  public static PublishedAndExpectedFileTrees forWheelAndPrediction(
+      WheelName wheelName,
+      PathMappedFileTree publishedFiles,
+      PathMappedFileTree predictedFiles,
+      StaticallyAnalyzedProject project) {
+    return new PublishedAndExpectedFileTrees(
+        FileTreeComparisonKind.CONTENTS,
+        publishedFiles,
+        predictedFiles,
+        Optional.of(wheelName),
+        () -> project,
+        List.of(project.predictedContents()));
+  }
+
+  public static PublishedAndExpectedFileTrees forWheelAndRebuild(
+      WheelName wheelName,
+      PathMappedFileTree publishedFiles,
+      PathMappedFileTree rebuiltFiles,
+      Supplier<StaticallyAnalyzedProject> project) {
+    return new PublishedAndExpectedFileTrees(
+        FileTreeComparisonKind.REBUILD,
+        publishedFiles,
+        rebuiltFiles,
+        Optional.of(wheelName),
+        project,
+        List.of());
+  }
+
+  /// Returns the source project that the expected files come from, including its build
+  /// configuration.
+  StaticallyAnalyzedProject project() {
+    return project.get();
+  }
+
+  Release release() {
+    return wheelName.map(WheelName::release).orElseGet(() -> project().release());
+  }
+
+  boolean isAdded(String path) {
+    return published.hasFile(path) && !expected.hasFile(path);
+  }
+
+  /// Returns true if the published archive adds a file whose path may collide with another path on
+  /// Windows or macOS, as `Util.py` does with `util.py`. Such a file is never considered harmless.
+  boolean isAddedWithAmbiguousPath(String path) {
+    return isAdded(path)
+        && (Stream.of(path.split("/")).anyMatch(FileNameNormalizer::canAliasAnotherName)
+            || streamPathAndParents(path)
+                .anyMatch(pathPrefix ->
+                    caseCollidingPaths.get().contains(FileNameNormalizer.fold(pathPrefix))));
+  }
+
+  private Set<String> findCaseCollidingPaths() {
+    Set<String> seenPaths = new HashSet<>();
+    return published.paths().stream()
+        .flatMap(PublishedAndExpectedFileTrees::streamPathAndParents)
+        .distinct()
+        .map(FileNameNormalizer::fold)
+        .filter(foldedPath -> !seenPaths.add(foldedPath))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<String> streamPathAndParents(String path) {
+    return Stream.concat(
+        ArchiveMemberPaths.ancestorDirectories(path).stream(), Stream.of(path + "/"));
+  }
+
+  boolean isMissing(String path) {
+    return !published.hasFile(path) && expected.hasFile(path);
+  }
+
+  boolean isInstalled(String path) {
+    return comparisonKind != FileTreeComparisonKind.SOURCE || isPredictedToBeInstalled(path);
+  }
+
+  boolean isPredictedToBeInstalled(String sourcePath) {
+    return installedSourcePaths.get().contains(sourcePath);
+  }
+
+  /// Returns true if an install path is inside one of the project's own packages. Namespace
+  /// packages that other projects may share do not count.
+  boolean isInProjectPackage(String path) {
+    return !path.startsWith(".")
+        && ArchiveMemberPaths.ancestorDirectories(path).stream()
+            .anyMatch(directory ->
+                !directory.isEmpty()
+                    && (expected.hasFile(directory + "__init__.py")
+                        || isProjectName(
+                            ArchiveMemberPaths.normalize(directory).replace('/', '.'))));
+  }
+
+  boolean isProjectName(String name) {
+    return release().hasName(name);
+  }
+
+  /// Returns the paths of source files with the given file name and content, ignoring line endings.
+  Stream<String> findSourcesByNameAndContent(String fileName, FileContentFingerprint fingerprint) {
+    return sourcePathsByNameAndHash
+        .computeIfAbsent(
+            fileName,
+            _ -> groupByContentHash(sourcePathsByFileName.get().getOrDefault(fileName, List.of())))
+        .getOrDefault(fingerprint.normalizedSha256(), List.of())
+        .stream()
+        .limit(MAX_SAME_CONTENT_MATCHES);
+  }
+
+  /// Returns the paths of source files that a build script names and that have the given content,
+  /// ignoring line endings. For a Git commit, filters by name first to avoid downloading every
+  /// file.
+  Stream<String> findReferencedSourcesByContent(FileContentFingerprint fingerprint) {
+    FileTree sourceFiles = project().files();
+    Predicate<String> isNamedInBuildScript =
+        path -> project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path));
+    return sourcePathsByNameAndHash
+        .computeIfAbsent(
+            "",
+            _ ->
+                groupByContentHash(
+                    sourceFiles.paths().stream()
+                        .filter(path ->
+                            sourceFiles instanceof SdistFileTree || isNamedInBuildScript.test(path))
+                        .toList()))
+        .getOrDefault(fingerprint.normalizedSha256(), List.of())
+        .stream()
+        .limit(MAX_SAME_CONTENT_MATCHES)
+        .filter(isNamedInBuildScript);
+  }
+
+  private Map<String, List<String>> groupByContentHash(List<String> paths) {
+    FileTree sourceFiles = project().files();
+    sourceFiles.prefetch(paths);
+    return paths.stream()
+        .collect(Collectors.groupingBy(path -> sourceFiles.fingerprint(path).normalizedSha256()));
+  }
+
+  /// Returns the path of the source file that corresponds to a published file's path, if that
+  /// source file exists.
+  public Optional<String> findSourcePath(String path) {
+    return (comparisonKind == FileTreeComparisonKind.SOURCE
+            ? Optional.of(path)
+            : project().predictedContents().findSourcePath(path))
+        .filter(project().files()::hasFile);
+  }
+
+  /// Returns a copy of the finding with the content hashes that a user's allow entry must match.
+  ///
+  /// @param publishedArchive the wheel or sdist that the finding is about
+  public VerificationFinding attachFingerprint(
+      VerificationFinding finding, FileTree publishedArchive, String path) {
+    FileTree sourceFiles = project().files();
+    // Hash the rebuilt file, or the module that the published file shadows. A user's acceptance of
+    // the finding then expires when that build output changes.
+    Optional<FileContentFingerprint> rebuiltFingerprint =
+        comparisonKind != FileTreeComparisonKind.REBUILD
+            ? Optional.empty()
+            : Optional.of(path)
+                .filter(expected::hasFile)
+                .or(() -> findShadowedModule(path))
+                .map(expected::fingerprint);
+    return RequirementAndEntryPointComparer.hashMismatch(this, path)
+        .map(
+            mismatchHash -> finding.withFingerprint(new FindingFingerprint(path, mismatchHash, "")))
+        .orElseGet(() ->
+            FindingCollector.attachFingerprint(
+                finding,
+                publishedArchive,
+                path,
+                rebuiltFingerprint
+                    .or(() -> findSourcePath(path).map(sourceFiles::fingerprint))
+                    .or(() -> findShadowedModule(path).map(expected::fingerprint))));
+  }
+
+  /// Returns the path of an expected module that Python could no longer import because the file at
+  /// `path` shadows it.
+  private Optional<String> findShadowedModule(String path) {
+    return Stream.concat(
+            findOtherFilesForModule(path)
+                .filter(otherPath ->
+                    (comparisonKind == FileTreeComparisonKind.REBUILD || otherPath.endsWith(".py"))
+                        && expected.hasFile(otherPath)),
+            ArchiveMemberPaths.toModulePath(path)
+                .filter(_ -> shadowsPackageDirectory(path))
+                .stream()
+                .map(module -> expected.pathsUnder(module + "/").first()))
+        .min(Comparator.naturalOrder());
+  }
+
+  boolean publishedContentMatches(String path, Predicate<byte[]> predicate) {
+    return published.readBytes(path).filter(predicate).isPresent();
+  }
+
+  /// Applies `predicate` to a file's published content and expected content, in that order. Returns
+  /// false if either file is missing or too large to read.
+  boolean bothContentsMatch(String path, BiPredicate<byte[], byte[]> predicate) {
+    return expected.hasFile(path)
+        && publishedContentMatches(
+            path,
+            publishedContent ->
+                expected
+                    .readBytes(path)
+                    .filter(expectedContent -> predicate.test(publishedContent, expectedContent))
+                    .isPresent());
+  }
+
+  /// Returns the other published or expected files that have the same Python module name as `path`,
+  /// such as `foo.so` for `foo.py`.
+  Stream<String> findOtherFilesForModule(String path) {
+    return ArchiveMemberPaths.toModulePath(path).stream()
+        .flatMap(module -> pathsByModule.get().getOrDefault(module, Set.of()).stream())
+        .filter(otherPath -> !otherPath.equals(path));
+  }
+
+  /// Returns true if the module at `path` has the same name as an expected package directory. For
+  /// example, `foo.py` would shadow the namespace package `foo/`.
+  boolean shadowsPackageDirectory(String path) {
+    return ArchiveMemberPaths.toModulePath(path)
+        .filter(module ->
+            !path.startsWith(module + "/") && packageDirectories.get().contains(module + "/"))
+        .isPresent();
+  }
+
+  boolean shadowsModuleOrPackage(String path) {
+    return findOtherFilesForModule(path).findAny().isPresent() || shadowsPackageDirectory(path);
+  }
+
+  private Set<String> findPackageDirectories() {
+    return expected.paths().stream()
+        .filter(path -> path.endsWith(".py"))
+        .map(ArchiveMemberPaths::parentDirectory)
+        .distinct()
+        .flatMap(directory -> ArchiveMemberPaths.ancestorDirectories(directory + "x").stream())
+        .collect(Collectors.toSet());
+  }
+
+  private Map<String, Set<String>> indexPathsByModule() {
+    Map<String, Set<String>> moduleIndex = new HashMap<>();
+    Stream.concat(expected.paths().stream(), published.paths().stream())
+        .forEach(path ->
+            ArchiveMemberPaths.toModulePath(path)
+                .map(module -> moduleIndex.computeIfAbsent(module, _ -> new HashSet<>()))
+                .filter(paths -> paths.size() < MAX_FILES_PER_MODULE || path.endsWith(".py"))
+                .ifPresent(paths -> paths.add(path)));
+    return moduleIndex;
+  }
+
+  /// Adds the matching sdist path, such as `src/pkg/a.py` for `pkg/a.py`, to a finding about an
+  /// unexpected wheel file. This keeps the report from wrongly saying that the sdist has no such
+  /// file.
+  public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
+    if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
+      return finding;
+    }
+    return sourcePathsByFileName
+        .get()
+        .getOrDefault(ArchiveMemberPaths.fileName(path), List.of())
+        .stream()
+        .limit(MAX_SAME_NAME_CANDIDATES)
+        .filter(sdistPath -> ("/" + sdistPath).endsWith("/" + path))
+        .findFirst()
+        .map(sdistPath ->
+            finding.withHeadlineDetail(
+                new FindingHeadlineDetail.SourceFile(FindingCollector.sanitizeDetail(sdistPath))))
+        .orElse(finding);
+  }
+}

@@ -1,0 +1,304 @@
+package org.asaman.proof.check.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+
+/// Compares the requirements and entry points in published metadata with those of the source
+/// project or the rebuilt wheel.
+final class RequirementAndEntryPointComparer {
+  private RequirementAndEntryPointComparer() {}
+
+  /// The requirements or entry points that a published metadata file adds or omits, compared with
+  /// the expected metadata.
+  ///
+  /// @param mayBeDynamic true if the project computes metadata at build time, so that a build might
+  ///   produce the unexpected entries
+  record MetadataMismatch(
+      List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
+    boolean isEmpty() {
+      return unexpectedEntries.isEmpty() && missingEntries.isEmpty();
+    }
+  }
+
+  static boolean hasExpectedRequirements(PublishedAndExpectedFileTrees trees, String path) {
+    return compareRequirements(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
+  }
+
+  static boolean hasExpectedEntryPoints(PublishedAndExpectedFileTrees trees, String path) {
+    return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
+  }
+
+  /// Hashes only the requirements or entry points that differ, so that the hash stays the same
+  /// across releases. Returns empty if none differ, if `path` is not a metadata file, or if
+  /// installers may parse the file differently.
+  static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
+    Optional<byte[]> content =
+        DistInfoAndEggInfoFileRules.metadataFileName(trees, path).isEmpty()
+            ? Optional.empty()
+            : trees.published.readMetadataFile(path);
+    return content
+        .flatMap(bytes ->
+            path.endsWith("/entry_points.txt")
+                ? EntryPoints.parse(bytes).flatMap(_ -> compareEntryPoints(trees, path))
+                : compareRequirements(trees, path)
+                    .filter(_ ->
+                        path.endsWith("/requires.txt")
+                            || CoreMetadata.parse(bytes).interpretations().size() == 1))
+        .filter(mismatch -> !mismatch.isEmpty())
+        .map(mismatch ->
+            Digest.ofUtf8(
+                    Stream.concat(
+                            mismatch.unexpectedEntries().stream().map("+"::concat),
+                            mismatch.missingEntries().stream().map("-"::concat))
+                        .sorted()
+                        .collect(Collectors.joining("\0")))
+                .hash());
+  }
+
+  private static DeclaredProjectMetadata resolveDeclaredMetadata(
+      PublishedAndExpectedFileTrees trees) {
+    return trees.eggInfoMetadata.get().fillDynamicFields(trees.project().metadata());
+  }
+
+  /// Compares the requirements in a published `METADATA`, `PKG-INFO` or `requires.txt` with the
+  /// expected ones. Returns empty if `path` is any other file, is malformed, or has the wrong
+  /// project name or version.
+  static Optional<MetadataMismatch> compareRequirements(
+      PublishedAndExpectedFileTrees trees, String path) {
+    String fileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    if (!trees.published.hasFile(path)
+        || !fileName.matches(
+            trees.comparisonKind == FileTreeComparisonKind.SOURCE
+                ? "PKG-INFO|requires\\.txt"
+                : "METADATA")) {
+      return Optional.empty();
+    }
+    return trees
+        .published
+        .readMetadataFile(path)
+        .flatMap(content -> {
+          if (fileName.equals("requires.txt")) {
+            return Optional.of(
+                compareRequirementLists(
+                    trees,
+                    DeclaredRequirement.parseEggRequiresTxt(new String(content, UTF_8)),
+                    resolveDeclaredMetadata(trees).requirements()));
+          }
+          CoreMetadata publishedMetadata = CoreMetadata.parse(content);
+          if (!publishedMetadata.interpretations().stream()
+                  .allMatch(interpretation ->
+                      interpretation.names().equals(Set.of(trees.release().name().value())))
+              || !PackageMetadataHeaders.parse(content).values("Version").stream()
+                  .map(Version::tryParse)
+                  .toList()
+                  .equals(List.of(Optional.of(trees.release().version())))) {
+            return Optional.empty();
+          }
+          List<MetadataMismatch> mismatches =
+              publishedMetadata.interpretations().stream()
+                  .map(interpretation ->
+                      trees.comparisonKind == FileTreeComparisonKind.REBUILD
+                          ? compareWithRebuiltMetadata(
+                              trees, path, publishedMetadata, interpretation)
+                          : compareWithDeclaredMetadata(trees, interpretation))
+                  .toList();
+          return mismatches.stream()
+              .filter(mismatch -> !mismatch.isEmpty())
+              .findFirst()
+              .or(() -> Optional.of(mismatches.getFirst()));
+        });
+  }
+
+  private static MetadataMismatch compareWithRebuiltMetadata(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      CoreMetadata publishedMetadata,
+      CoreMetadata.Interpretation interpretation) {
+    CoreMetadata rebuiltMetadata =
+        CoreMetadata.parse(trees.expected.readMetadataFile(path).orElse(new byte[0]));
+    if (rebuiltMetadata.equals(publishedMetadata)) {
+      return new MetadataMismatch(List.of(), List.of(), false);
+    }
+    CoreMetadata.Interpretation expected = rebuiltMetadata.interpretations().getFirst();
+    MetadataMismatch mismatch =
+        compareRequirementLists(
+            trees,
+            parseRequirements(interpretation),
+            PartiallyKnownList.of(parseRequirements(expected)));
+    return extendMismatch(
+        mismatch,
+        findRequiresPythonMismatch(
+            interpretation,
+            DeclaredRequirement.tryParseSpecifiers(String.join(",", expected.requiresPython()))),
+        expected.extras().equals(interpretation.extras())
+            ? Stream.empty()
+            : Stream.of("Provides-Extra"));
+  }
+
+  private static MetadataMismatch compareWithDeclaredMetadata(
+      PublishedAndExpectedFileTrees trees, CoreMetadata.Interpretation interpretation) {
+    DeclaredProjectMetadata declaredMetadata = resolveDeclaredMetadata(trees);
+    MetadataMismatch mismatch =
+        compareRequirementLists(
+            trees, parseRequirements(interpretation), declaredMetadata.requirements());
+    if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
+      return mismatch;
+    }
+    // Report missing `Provides-Extra` fields, because pip ignores the requirements of an undeclared
+    // extra.
+    Stream<String> missingExtras =
+        Stream.concat(
+                trees.eggInfoMetadata.get().pkgInfo().values("Provides-Extra").stream(),
+                trees
+                    .project()
+                    .pyproject()
+                    .tableAt("project.optional-dependencies")
+                    .keys()
+                    .stream())
+            .map(ProjectName::normalize)
+            .distinct()
+            .filter(extra -> !interpretation.extras().contains(extra))
+            .filter(
+                parseRequirements(interpretation).stream()
+                        .flatMap(DeclaredRequirement::extras)
+                        .collect(Collectors.toSet())
+                    ::contains)
+            .map("Provides-Extra "::concat);
+    return extendMismatch(
+        mismatch,
+        findRequiresPythonMismatch(
+            interpretation,
+            declaredMetadata
+                .requiresPython()
+                .filter(specifiers ->
+                    !specifiers.clauses().isEmpty()
+                        || trees.project().files() instanceof SdistFileTree)),
+        missingExtras);
+  }
+
+  private static Stream<String> findRequiresPythonMismatch(
+      CoreMetadata.Interpretation interpretation, Optional<VersionSpecifierSet> expected) {
+    String requiresPython = String.join(",", interpretation.requiresPython());
+    return expected.stream()
+        .filter(specifiers ->
+            DeclaredRequirement.tryParseSpecifiers(requiresPython)
+                .filter(publishedSpecifiers ->
+                    RequirementSetComparer.allowSameVersions(
+                        List.of(publishedSpecifiers), List.of(specifiers)))
+                .isEmpty())
+        .map(_ -> "Requires-Python " + requiresPython);
+  }
+
+  private static MetadataMismatch extendMismatch(
+      MetadataMismatch mismatch, Stream<String> unexpectedEntries, Stream<String> missingEntries) {
+    return new MetadataMismatch(
+        Stream.concat(mismatch.unexpectedEntries().stream(), unexpectedEntries).toList(),
+        Stream.concat(mismatch.missingEntries().stream(), missingEntries).toList(),
+        mismatch.mayBeDynamic());
+  }
+
+  private static List<DeclaredRequirement> parseRequirements(
+      CoreMetadata.Interpretation interpretation) {
+    return interpretation.requirements().stream().map(DeclaredRequirement::parse).toList();
+  }
+
+  private static MetadataMismatch compareRequirementLists(
+      PublishedAndExpectedFileTrees trees,
+      List<DeclaredRequirement> publishedRequirements,
+      PartiallyKnownList<DeclaredRequirement> declaredRequirements) {
+    ProjectName projectName = trees.release().name();
+    Optional<VersionSpecifierSet> requiresPython = trees.project().metadata().requiresPython();
+    // Older build backends list no requirements in an sdist's metadata, so an empty list is not a
+    // mismatch.
+    boolean isSdistWithoutRequirements =
+        trees.comparisonKind == FileTreeComparisonKind.SOURCE && publishedRequirements.isEmpty();
+    return new MetadataMismatch(
+        formatRequirements(
+            new RequirementSetComparer(
+                    declaredRequirements.possibleItems(), projectName, requiresPython)
+                .findUndeclared(publishedRequirements)),
+        isSdistWithoutRequirements
+            ? List.of()
+            : formatRequirements(
+                new RequirementSetComparer(publishedRequirements, projectName, requiresPython)
+                    .findUncovered(declaredRequirements.certainItems())),
+        (declaredRequirements.mayHaveUnknownItems()
+                || trees.project().metadata().hasDynamicExtras())
+            && trees.project().files() instanceof CommitFileTree);
+  }
+
+  private static List<String> formatRequirements(List<DeclaredRequirement> requirements) {
+    return requirements.stream().map(DeclaredRequirement::text).distinct().toList();
+  }
+
+  /// Compares the published entry points with the expected ones. Returns empty if `path` is not
+  /// `entry_points.txt`.
+  static Optional<MetadataMismatch> compareEntryPoints(
+      PublishedAndExpectedFileTrees trees, String path) {
+    if (!DistInfoAndEggInfoFileRules.metadataFileName(trees, path).equals("entry_points.txt")) {
+      return Optional.empty();
+    }
+    Function<FileTree, Optional<List<String>>> readEntryPoints =
+        tree -> tree.readMetadataFile(path).flatMap(EntryPoints::parse).map(EntryPoints::lines);
+    Optional<List<String>> publishedEntryPoints = readEntryPoints.apply(trees.published);
+    if (publishedEntryPoints.isEmpty()) {
+      return Optional.of(
+          new MetadataMismatch(
+              trees.bothContentsMatch(path, FileContentClassifier::equalsIgnoringLineEndings)
+                  ? List.of()
+                  : List.of("installers may read this file differently"),
+              List.of(),
+              false));
+    }
+    PartiallyKnownList<String> declaredEntryPoints =
+        trees.comparisonKind == FileTreeComparisonKind.REBUILD
+            ? PartiallyKnownList.of(readEntryPoints.apply(trees.expected).orElse(List.of("?")))
+            : resolveDeclaredMetadata(trees).entryPoints();
+    Set<String> allowedEntryPoints =
+        declaredEntryPoints.possibleItems().stream()
+            .map(EntryPoints::maskPythonMinorVersion)
+            .collect(Collectors.toSet());
+    // An allowed entry point with extras, such as `pkg:main[cli]`, also satisfies a declaration of
+    // `pkg:main`.
+    Set<String> presentEntryPoints =
+        publishedEntryPoints.get().stream()
+            .map(EntryPoints::maskPythonMinorVersion)
+            .filter(allowedEntryPoints::contains)
+            .flatMap(line -> Stream.of(line, line.replaceFirst("\\[[^\\[]*]$", "")))
+            .collect(Collectors.toSet());
+    return Optional.of(
+        new MetadataMismatch(
+            publishedEntryPoints.get().stream()
+                .filter(
+                    line -> !allowedEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
+                .toList(),
+            declaredEntryPoints.certainItems().stream()
+                .filter(
+                    line -> !presentEntryPoints.contains(EntryPoints.maskPythonMinorVersion(line)))
+                .distinct()
+                .toList(),
+            declaredEntryPoints.mayHaveUnknownItems()
+                && trees.project().files() instanceof CommitFileTree));
+  }
+}

@@ -1,0 +1,131 @@
+package org.asaman.proof.check.venv;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.project.DirectUrlJson;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
+import org.asaman.formats.wheel.WheelRecordFile;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// A `.dist-info` directory in a virtual environment. Its content is untrusted. Both paths are
+/// relative to the environment's root.
+record InstalledDistInfo(
+    Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
+  private static final int MAX_RECORD_BYTES = 64 << 20;
+
+  private static final Pattern INSTALLER_METADATA_PATTERN =
+      Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
+
+  /// Parses a `.dist-info` directory name. Returns empty for an invalid name such as
+  /// `~ip-24.0.dist-info`, whose files then belong to no package.
+  static Optional<InstalledDistInfo> fromDirectory(
+      DiskFileTree files, String sitePackagesPath, String directoryName) {
+    try {
+      return Optional.of(directoryName)
+          .filter(name -> name.endsWith(WheelFileTree.DIST_INFO_DIRECTORY) && name.contains("-"))
+          .map(name ->
+              Release.parse(
+                  name.replace(WheelFileTree.DIST_INFO_DIRECTORY, "").replaceFirst("-", "==")))
+          .map(release ->
+              new InstalledDistInfo(
+                  release, files, sitePackagesPath, sitePackagesPath + directoryName));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  boolean hasDirectUrl() {
+    return files.hasFile(distInfoPath + "direct_url.json");
+  }
+
+  /// Returns the local directory that the package was installed from, according to its untrusted
+  /// `direct_url.json`.
+  Optional<UrlOrPathRequirement> readSourceDirectory() {
+    return files
+        .readBytes(distInfoPath + "direct_url.json")
+        .flatMap(directUrlJson -> DirectUrlJson.parseSourceFolder(directUrlJson, release.name()));
+  }
+
+  /// Returns true for a `.dist-info` file that the installer writes itself, such as `INSTALLER` or
+  /// `RECORD`.
+  boolean isInstallerMetadata(String path) {
+    return path.startsWith(distInfoPath)
+        && INSTALLER_METADATA_PATTERN.matcher(path.substring(distInfoPath.length())).matches();
+  }
+
+  /// Returns the `.dist-info` files that the installer wrote, such as `INSTALLER`. Skips any file
+  /// that does not hold the expected plain text or JSON.
+  Stream<String> listInstallerMetadata() {
+    return files.pathsUnder(distInfoPath).stream()
+        .filter(this::isInstallerMetadata)
+        .filter(path ->
+            files
+                .readBytes(path, MAX_RECORD_BYTES)
+                .filter(
+                    path.endsWith(".json")
+                        ? FileContentClassifier::isJson
+                        : FileContentClassifier::isPlainText)
+                .isPresent());
+  }
+
+  /// Returns the paths in the package's `RECORD` that exist as regular files.
+  List<String> listRecordedFiles() {
+    return readRecordEntries().stream()
+        .map(this::toEnvironmentPath)
+        .filter(files::isRegularFile)
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the files that `RECORD` lists with a hash. Returns empty if there are none, or if any
+  /// is missing or modified.
+  Optional<List<String>> listFilesIfUnmodified() {
+    List<WheelRecordFile.Entry> hashedEntries =
+        readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
+    return !hashedEntries.isEmpty()
+            && hashedEntries.stream()
+                .allMatch(entry ->
+                    files.isRegularFile(toEnvironmentPath(entry))
+                        && entry.hasSha256(files.fingerprint(toEnvironmentPath(entry)).sha256()))
+        ? Optional.of(hashedEntries.stream().map(this::toEnvironmentPath).toList())
+        : Optional.empty();
+  }
+
+  private List<WheelRecordFile.Entry> readRecordEntries() {
+    try {
+      return files
+          .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
+          .map(content -> WheelRecordFile.parse(content, ArchiveLimits.DEFAULT.maxMembers()))
+          .orElse(List.of());
+    } catch (IllegalArgumentException _) {
+      return List.of();
+    }
+  }
+
+  /// Returns the path of a `RECORD` entry relative to the environment's root, or an empty string if
+  /// the path is invalid. Handles absolute paths, which Poetry writes for the root project.
+  private String toEnvironmentPath(WheelRecordFile.Entry entry) {
+    try {
+      Path sitePackages =
+          files.toDiskPath(distInfoPath + "RECORD").resolveSibling("..").normalize();
+      Path file = Path.of(entry.path());
+      return ArchiveMemberPaths.join(
+          sitePackagesPath,
+          PortablePath.relativize(
+              sitePackages,
+              file.isAbsolute() ? PathCanonicalizer.of(file) : sitePackages.resolve(file)));
+    } catch (IllegalArgumentException _) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package org.asaman.proof.check.venv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+
+/// Parses the shebang of an installed script, and checks that the shebang runs the virtual
+/// environment's own Python.
+record InstalledScriptShebangParser(VirtualEnvironment environment) {
+  /// The length limit for the interpreter's directory in a shebang. The kernel truncates the whole
+  /// line at 255 bytes.
+  private static final int MAX_SHEBANG_PATH_CHARS = 230;
+
+  private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
+
+  /// Matches the `/bin/sh` wrapper that installers write when the path to Python is too long for a
+  /// shebang or contains spaces.
+  private static final Pattern SHELL_WRAPPER_PATTERN =
+      Pattern.compile("#!/bin/sh\n'{3}exec' ([^\r\n]+) \"\\$0\" \"\\$@\"\n' '{3}\n");
+
+  /// The shell expressions that scripts use to find their own directory in an environment created
+  /// by `uv venv --relocatable`.
+  private static final List<String> SCRIPT_DIRECTORY_EXPRESSIONS =
+      List.of(
+          "\"$(dirname -- \"$(realpath -- \"$0\")\")\"/",
+          "\"$(CDPATH= cd -- \"$(dirname -- \"$0\")\" && echo \"$PWD\")\"/");
+
+  private static final Pattern PYTHON_COMMAND_PATTERN =
+      Pattern.compile("(.*?)(pythonw?[0-9.]*t?(?:\\.exe)?)(['\"]?)");
+
+  /// Matches an absolute path that has no characters with a special meaning to the kernel, the
+  /// shell or Python.
+  private static final Pattern PLAIN_PATH_PATTERN =
+      Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
+
+  /// Returns a script's content after the shebang. Returns empty unless the shebang runs the
+  /// environment's Python.
+  Optional<byte[]> readBody(String path) {
+    return readBody(path, "");
+  }
+
+  /// Returns an installed script with its shebang replaced by the first line of `original`. Returns
+  /// empty unless the installed shebang runs the environment's Python.
+  Optional<byte[]> readWithOriginalShebang(String path, byte[] original) {
+    String text = FileContentClassifier.decodeLatin1(original);
+    String originalShebang = text.substring(0, text.indexOf('\n') + 1);
+    String interpreterOptions =
+        originalShebang.stripTrailing().replaceFirst("^#!.*?python\\S*", "");
+    return readBody(path)
+        .or(() -> readBody(path, interpreterOptions))
+        .map(body ->
+            (originalShebang + FileContentClassifier.decodeLatin1(body))
+                .getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private Optional<byte[]> readBody(String path, String interpreterOptions) {
+    byte[] script = environment.files().readBytes(path).orElse(new byte[0]);
+    Matcher shebang = SHELL_WRAPPER_PATTERN.matcher(FileContentClassifier.decodeLatin1(script));
+    boolean usesShellWrapper = shebang.lookingAt();
+    if (!(usesShellWrapper || shebang.usePattern(DIRECT_SHEBANG_PATTERN).lookingAt())
+        || !shebang.group(1).endsWith(interpreterOptions)) {
+      return Optional.empty();
+    }
+    String command =
+        new String(
+            script,
+            shebang.start(1),
+            shebang.group(1).length() - interpreterOptions.length(),
+            UTF_8);
+    return isEnvironmentPython(command, usesShellWrapper)
+        ? Optional.of(Arrays.copyOfRange(script, shebang.end(), script.length))
+        : Optional.empty();
+  }
+
+  private boolean isEnvironmentPython(String command, boolean usesShellWrapper) {
+    Matcher commandMatcher = PYTHON_COMMAND_PATTERN.matcher(command);
+    if (!commandMatcher.matches()
+        || !environment
+            .files()
+            .hasFile(VirtualEnvironment.scriptsDirectory() + commandMatcher.group(2))) {
+      return false;
+    }
+    String directory = commandMatcher.group(1);
+    String quote = commandMatcher.group(3);
+    if (usesShellWrapper
+        && SCRIPT_DIRECTORY_EXPRESSIONS.stream()
+            .anyMatch(expression -> directory.equals(expression + quote))) {
+      return true;
+    }
+    return (usesShellWrapper || quote.isEmpty() || OperatingSystem.isWindows())
+        && directory.startsWith(quote)
+        && isEnvironmentScriptsDirectory(
+            directory.substring(quote.length()).replace("'\"'\"'", "'"));
+  }
+
+  /// Returns true if `directory` is the environment's own `bin` or `Scripts` directory. Python
+  /// finds its environment from the path it was started with, so a symlink to the interpreter from
+  /// elsewhere is not enough.
+  private boolean isEnvironmentScriptsDirectory(String directory) {
+    try {
+      Path scriptsDirectory = Path.of(directory);
+      Path root = scriptsDirectory.resolveSibling("");
+      boolean isEnvironmentRoot =
+          root.equals(environment.realRoot())
+              || root.equals(environment.root().toAbsolutePath().normalize());
+      return directory.endsWith(scriptsDirectory.getFileSystem().getSeparator())
+          && scriptsDirectory.endsWith(VirtualEnvironment.scriptsDirectory())
+          && (isEnvironmentRoot
+              || (PLAIN_PATH_PATTERN.matcher(directory).matches()
+                  && root.isAbsolute()
+                  && directory.length() < MAX_SHEBANG_PATH_CHARS
+                  && Stream.of(root, root.normalize())
+                      .map(PathCanonicalizer::of)
+                      .allMatch(environment.realRoot()::equals)));
+    } catch (InvalidPathException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package org.asaman.proof.check.venv;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Compares the files in a wheel with their installed copies in a virtual environment.
+public final class InstalledWheelComparer {
+  private static final Pattern DATA_MEMBER_PATTERN =
+      Pattern.compile("(?s)[^/]+\\.data/([^/]+)/(.+)");
+
+  private final VirtualEnvironment environment;
+  private final Set<String> installPaths = new HashSet<>();
+  private final Map<String, VerificationFinding> findingsByPath = new TreeMap<>();
+  private final List<EntryPointScript> entryPointScripts;
+
+  public InstalledWheelComparer(
+      VirtualEnvironment environment, Release release, WheelFileHashes wheel) {
+    InstalledDistInfo distInfo = environment.distInfo(release);
+    this.environment = environment;
+    this.entryPointScripts = wheel.entryPointScripts(environment);
+    Map<String, String> differingPathsByMember = new TreeMap<>();
+    wheel
+        .sha256ByPath()
+        .forEach((member, sha256) ->
+            resolveInstallPath(member, distInfo.sitePackagesPath())
+                .filter(path -> !distInfo.isInstallerMetadata(path))
+                .ifPresent(path -> {
+                  installPaths.add(path);
+                  if (!environment.files().hasHash(path, sha256)) {
+                    differingPathsByMember.put(member, path);
+                  }
+                }));
+    if (!differingPathsByMember.isEmpty()) {
+      try (WheelFileTree archive = WheelFileHashes.open(wheel.file())) {
+        differingPathsByMember.forEach((member, path) -> recordDifference(archive, member, path));
+      }
+    }
+  }
+
+  /// Returns the paths that installing the wheel would write, relative to `site-packages`.
+  public static List<String> listFilesToInstall(
+      VirtualEnvironment environment, WheelFileHashes wheel) {
+    return Stream.concat(
+            wheel.sha256ByPath().keySet().stream()
+                .flatMap(
+                    member -> resolveInstallPath(member, environment.sitePackagesPath()).stream()),
+            wheel.entryPointScripts(environment).stream().map(EntryPointScript::path))
+        .map(environment::relativizeToSitePackages)
+        .toList();
+  }
+
+  /// Returns the path in the environment where a wheel member is installed. Returns empty for C
+  /// headers, whose location depends on the installer.
+  private static Optional<String> resolveInstallPath(String member, String sitePackagesPath) {
+    Matcher dataMatcher = DATA_MEMBER_PATTERN.matcher(member);
+    if (!dataMatcher.matches()) {
+      return Optional.of(sitePackagesPath + member);
+    }
+    return switch (dataMatcher.group(1)) {
+      case "purelib", "platlib" -> Optional.of(sitePackagesPath + dataMatcher.group(2));
+      case "scripts" -> Optional.of(VirtualEnvironment.scriptsDirectory() + dataMatcher.group(2));
+      case "data" -> Optional.of(dataMatcher.group(2));
+      default -> Optional.empty();
+    };
+  }
+
+  /// Records a finding for an installed file that differs from the wheel. Ignores a script whose
+  /// only change is the shebang that the installer rewrote.
+  private void recordDifference(WheelFileTree wheel, String member, String path) {
+    DiskFileTree files = environment.files();
+    if (!files.hasFile(path)) {
+      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_REMOVED, path));
+    } else if (files.isSymlink(path)) {
+      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_LINK, path));
+    } else {
+      byte[] wheelContent = wheel.readFirstBytes(member, FileTree.MAX_CONTENT_BYTES + 1);
+      byte[] installedContent = files.readFirstBytes(path, FileTree.MAX_CONTENT_BYTES);
+      if (path.startsWith(VirtualEnvironment.scriptsDirectory())
+          && FileContentClassifier.decodeLatin1(wheelContent).startsWith("#!python")) {
+        installedContent =
+            new InstalledScriptShebangParser(environment)
+                .readWithOriginalShebang(path, wheelContent)
+                .orElse(installedContent);
+        if (installedContent.length < FileTree.MAX_CONTENT_BYTES
+            && Arrays.equals(installedContent, wheelContent)) {
+          return;
+        }
+      }
+      findingsByPath.put(
+          path,
+          environment.createFinding(
+              FindingType.INSTALLED_CHANGED,
+              path,
+              FindingCollector.findFirstAddedLine(installedContent, wheelContent)));
+    }
+  }
+
+  /// Returns the number of the wheel's files that are missing or modified in the environment.
+  public int differenceCount() {
+    return findingsByPath.size();
+  }
+
+  Set<String> installPaths() {
+    return installPaths;
+  }
+
+  /// Returns a finding for each of the wheel's files that is missing or modified in the
+  /// environment.
+  Map<String, VerificationFinding> findingsByPath() {
+    return findingsByPath;
+  }
+
+  List<EntryPointScript> entryPointScripts() {
+    return entryPointScripts;
+  }
+}

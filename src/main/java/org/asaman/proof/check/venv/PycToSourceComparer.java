@@ -1,0 +1,85 @@
+package org.asaman.proof.check.venv;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+
+/// Compares the `.pyc` files in a virtual environment with their `.py` sources, without running any
+/// of the modules.
+record PycToSourceComparer(VirtualEnvironment environment) {
+  private static final Duration COMPILE_TIMEOUT = Duration.ofMinutes(5);
+
+  private static final String PYCACHE_PREFIX_REGEX = "(.*/|)__pycache__/([^/]+)\\.cpython-3\\d+";
+  private static final Pattern CPYTHON_PYC_PATTERN =
+      Pattern.compile(PYCACHE_PREFIX_REGEX + "(?:\\.opt-\\d)?\\.pyc");
+  private static final Pattern PYTEST_PYC_PATTERN =
+      Pattern.compile(PYCACHE_PREFIX_REGEX + "-pytest-[0-9.]+\\.pyc");
+
+  /// Returns the `.py` file that belongs to a `.pyc` file in `__pycache__`. Returns empty for other
+  /// paths, or if the source is missing.
+  Optional<String> findSourceFile(String path) {
+    return findSourceFile(CPYTHON_PYC_PATTERN, path);
+  }
+
+  private Optional<String> findSourceFile(Pattern pycPattern, String path) {
+    DiskFileTree files = environment.files();
+    return Optional.of(path)
+        .filter(_ -> path.endsWith(".pyc") && files.isRegularFile(path))
+        .map(pycPattern::matcher)
+        .filter(Matcher::matches)
+        .map(match -> match.group(1) + match.group(2) + ".py")
+        .filter(files::isRegularFile);
+  }
+
+  /// Returns true for a `.pyc` file that pytest wrote. pytest rewrites assertions, so compiling the
+  /// source cannot reproduce such a file.
+  boolean isPytestBytecode(String path) {
+    return findSourceFile(PYTEST_PYC_PATTERN, path).isPresent();
+  }
+
+  /// Returns the `.pyc` files that differ from their freshly compiled source. Returns all of
+  /// `pycPaths` if the comparison crashes or times out.
+  List<String> findMismatches(List<String> pycPaths, PythonInterpreter python) {
+    if (pycPaths.isEmpty()) {
+      return List.of();
+    }
+    String pycAndSourcePaths =
+        pycPaths.stream()
+            .map(path -> path + "\0" + findSourceFile(path).orElseThrow() + "\0")
+            .collect(Collectors.joining());
+    String script = ClasspathResources.text("proof/check/installed/other_bytecode.py");
+    List<String> command =
+        List.of(python.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
+    try {
+      ChildProcess.ProcessResult processResult =
+          new ChildProcess(
+                  command,
+                  python.hostLibraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
+                  environment.realRoot(),
+                  pycAndSourcePaths,
+                  COMPILE_TIMEOUT)
+              .withResourceLimits()
+              .run();
+      if (processResult.exitCode() != 0) {
+        return pycPaths; // Valid bytecode would not crash the script, so report every file.
+      }
+      return Stream.of(processResult.stdout().split("\0")).filter(path -> !path.isEmpty()).toList();
+    } catch (TimeoutException _) {
+      return pycPaths;
+    } catch (IOException e) {
+      throw AsamanException.unreadable(environment.root(), e);
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package org.asaman.proof.check.venv;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+
+/// Identifies the Python installation that a virtual environment is based on. Only installations
+/// that asaman discovered or the user specified are trusted.
+public final class VenvBaseInterpreter {
+  /// Matches the names of Python executables, including the alias starting with the Greek letter pi
+  /// that Python 3.14 creates.
+  private static final Pattern EXECUTABLE_NAME_PATTERN =
+      Pattern.compile("(pythonw?|\\x{1D70B}thon)(3(\\.\\d+)?t?)?(\\.exe)?");
+
+  private final VirtualEnvironment environment;
+  private final Optional<PyvenvConfig> config;
+  private final Optional<PythonInterpreter> interpreter;
+
+  public VenvBaseInterpreter(
+      VirtualEnvironment environment, List<PythonInterpreter> trustedInterpreters) {
+    this.environment = environment;
+    this.config = PyvenvConfig.read(environment);
+    this.interpreter =
+        config.flatMap(venvConfig ->
+            trustedInterpreters.stream()
+                .filter(python -> python.name().minor().equals(environment.pythonVersion()))
+                .filter(python ->
+                    isHomeOfInterpreter(venvConfig.home(), python)
+                        && isHomeOfInterpreter(venvConfig.home().normalize(), python))
+                .findFirst());
+  }
+
+  public Optional<PythonInterpreter> interpreter() {
+    return interpreter;
+  }
+
+  /// Returns an error message with a suggested fix if `pyvenv.cfg` could make Python load code that
+  /// asaman cannot check.
+  public Optional<String> findConfigProblem() {
+    if (config.isEmpty()) {
+      return Optional.of(
+          "has no absolute home, a key twice or a malformed line; create the environment again");
+    }
+    if (interpreter.isEmpty()) {
+      return Optional.of(
+          "has the home %s, which belongs to no Python that asaman found; if you installed it, name the program in that folder with --python, or create the environment again"
+              .formatted(FindingCollector.sanitizeDetail(config.get().home().toString())));
+    }
+    return config
+        .filter(PyvenvConfig::includesSystemSitePackages)
+        .map(_ ->
+            "lets Python import packages from outside the environment; set include-system-site-packages = false");
+  }
+
+  private boolean isHomeOfInterpreter(Path home, PythonInterpreter python) {
+    List<Path> homeAndAncestors =
+        Stream.iterate(
+                home,
+                directory -> directory != null && directory.getNameCount() > 0,
+                Path::getParent)
+            .toList();
+    String version = python.name().minor();
+    return !PathCanonicalizer.passesThroughProc(home)
+        && homeAndAncestors.stream()
+            .map(PathCanonicalizer::of)
+            .noneMatch(directory -> directory.startsWith(environment.realRoot()))
+        && Stream.of("python" + version, "python3", "python", "python.exe")
+            .map(name -> PathCanonicalizer.of(home.resolve(name)))
+            .anyMatch(PathCanonicalizer.of(python.binary())::equals)
+        && (home.equals(python.binary().getParent())
+            || resolvesToOwnStdlib(home, homeAndAncestors, python));
+  }
+
+  /// Returns true if Python, started from `home`, would load its own standard library rather than
+  /// another one. Python uses the nearest ancestor of `home` that has a landmark file such as
+  /// `lib/python3.12/os.py`.
+  private static boolean resolvesToOwnStdlib(
+      Path home, List<Path> homeAndAncestors, PythonInterpreter python) {
+    String stdlibDirectoryName = "python" + python.name().minor();
+    return Stream.of("pybuilddir.txt", "Modules/Setup.local")
+            .map(home::resolve)
+            .noneMatch(Files::exists)
+        && Stream.of(
+                stdlibDirectoryName + "/os.py",
+                stdlibDirectoryName + "/os.pyc",
+                stdlibDirectoryName + "/lib-dynload",
+                stdlibDirectoryName.replace(".", "") + ".zip",
+                "os.py")
+            .flatMap(landmark ->
+                homeAndAncestors.stream()
+                    .filter(prefix ->
+                        Stream.of("lib", "lib64")
+                            .anyMatch(lib -> Files.exists(prefix.resolve(lib, landmark))))
+                    .limit(1))
+            .map(PathCanonicalizer::of)
+            .allMatch(PathCanonicalizer.of(python.basePrefix())::equals);
+  }
+
+  /// Returns true if the path names one of the environment's Python executables, such as
+  /// `bin/python3`.
+  static boolean isPythonExecutable(String path) {
+    return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
+        && EXECUTABLE_NAME_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
+  }
+
+  /// Returns true if the file is a symlink to, or a copy of, the base interpreter's executable or
+  /// shared library.
+  boolean providesFile(String path) {
+    return interpreter
+        .filter(python ->
+            !isPythonExecutable(path)
+                || !environment.files().isSymlink(path)
+                || linksDirectlyToInterpreter(path, python))
+        .flatMap(python -> findBaseInstallationFile(path, python))
+        .filter(original -> isLinkOrCopyOf(path, original))
+        .isPresent();
+  }
+
+  /// Returns true if a symlink points directly into the interpreter's home directory, or to a
+  /// sibling such as `python3`. Python searches for its standard library from the link's target, so
+  /// an indirect link could load other code.
+  private boolean linksDirectlyToInterpreter(String path, PythonInterpreter python) {
+    Path link = environment.files().toDiskPath(path);
+    Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));
+    Path directory = target.getParent();
+    return directory == null
+        ? isPythonExecutable(VirtualEnvironment.scriptsDirectory() + target)
+        : target.isAbsolute()
+            && isHomeOfInterpreter(directory, python)
+            && isHomeOfInterpreter(directory.normalize(), python);
+  }
+
+  private static Optional<Path> findBaseInstallationFile(String path, PythonInterpreter python) {
+    if (isPythonExecutable(path)) {
+      return Optional.of(python.binary());
+    }
+    return Optional.of(path)
+        .filter(_ -> path.matches("lib(64)?/libpython[\\w.]+|Scripts/[\\w.-]+\\.(dll|pyd|zip)"))
+        .map(_ -> python.basePrefix().resolve(path.replace("Scripts/", "")));
+  }
+
+  private boolean isLinkOrCopyOf(String path, Path original) {
+    DiskFileTree files = environment.files();
+    return ExceptionTranslator.read(
+        files.toDiskPath(path),
+        () ->
+            files.isSymlink(path)
+                ? PathCanonicalizer.of(files.toDiskPath(path))
+                    .equals(PathCanonicalizer.of(original))
+                : files.isRegularFile(path)
+                    && Files.isRegularFile(original)
+                    && Files.mismatch(files.toDiskPath(path), original) < 0);
+  }
+}

@@ -1,0 +1,108 @@
+package org.asaman.proof.check.venv;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The differences between a virtual environment and the wheels that should be installed in it.
+/// Additional packages are allowed, but are not checked.
+///
+/// @param strayFiles the files that belong to no package
+/// @param strayDataFiles the stray files that Python would not run, such as caches
+/// @param staleBytecode the `.pyc` files whose source differs or is gone, as after uv uninstalls a
+///   top-level module
+/// @param configProblem a message if `pyvenv.cfg` lets Python import unchecked code
+public record VenvDifferences(
+    Map<Release, List<VerificationFinding>> findingsByRelease,
+    List<VerificationFinding> strayFiles,
+    Set<VerificationFinding> strayDataFiles,
+    List<Path> staleBytecode,
+    Optional<String> configProblem,
+    boolean hasKnownInterpreter,
+    List<String> uncheckedStartupFiles) {
+  public static VenvDifferences compute(
+      VirtualEnvironment environment,
+      Map<Release, WheelFileHashes> wheels,
+      Path wheelhouse,
+      PythonInterpreter python)
+      throws InterruptedException {
+    Map<Release, InstalledWheelComparer> wheelComparers = new TreeMap<>();
+    ParallelTasks.map(
+            Runtime.getRuntime().availableProcessors(),
+            environment.releases().stream().filter(wheels::containsKey).toList(),
+            release ->
+                Map.entry(
+                    release,
+                    new InstalledWheelComparer(
+                        environment, release, Objects.requireNonNull(wheels.get(release)))))
+        .forEach(entry -> wheelComparers.put(entry.getKey(), entry.getValue()));
+    // If several wheels contain the same path, such as tests/__init__.py, the last one installed
+    // wins. So a match with any wheel is enough.
+    wheelComparers
+        .values()
+        .forEach(wheel ->
+            wheel
+                .findingsByPath()
+                .keySet()
+                .removeIf(path ->
+                    wheelComparers.values().stream()
+                        .anyMatch(otherWheel ->
+                            otherWheel.installPaths().contains(path)
+                                && !otherWheel.findingsByPath().containsKey(path))));
+    VenvBaseInterpreter baseInterpreter = new VenvBaseInterpreter(environment, List.of(python));
+    VenvFileVerifier verifier =
+        new VenvFileVerifier(
+            environment,
+            new VenvFileVerifier.ExpectedPackages(wheelComparers, Optional.of(wheelhouse), true),
+            baseInterpreter,
+            python);
+    List<VerificationFinding> strayFiles = new ArrayList<>(verifier.findings(Optional.empty()));
+    Map<Release, List<VerificationFinding>> findingsByRelease = new TreeMap<>();
+    for (Release release : environment.releases()) {
+      List<VerificationFinding> findings = new ArrayList<>(verifier.findings(Optional.of(release)));
+      if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
+        // Attribute stray files in this release's RECORD to the release: a different wheel with
+        // more files may be installed.
+        Set<String> recordedFiles = Set.copyOf(environment.listRecordedFiles(release));
+        strayFiles.stream()
+            .filter(finding -> recordedFiles.contains(finding.path()))
+            .forEach(findings::add);
+      }
+      if (!findings.isEmpty()) {
+        findingsByRelease.put(release, findings);
+      }
+    }
+    List<Path> staleBytecode =
+        Stream.concat(
+                strayFiles.stream(), findingsByRelease.values().stream().flatMap(List::stream))
+            .filter(VenvDifferences::isBytecode)
+            .map(finding -> environment.sitePackages().resolve(finding.path()))
+            .toList();
+    strayFiles.removeIf(VenvDifferences::isBytecode);
+    return new VenvDifferences(
+        findingsByRelease,
+        strayFiles,
+        strayFiles.stream().filter(verifier::isStrayDataFile).collect(Collectors.toSet()),
+        staleBytecode,
+        baseInterpreter.findConfigProblem(),
+        baseInterpreter.interpreter().isPresent(),
+        verifier.listUncheckedStartupFiles());
+  }
+
+  private static boolean isBytecode(VerificationFinding finding) {
+    return finding.type() != FindingType.INSTALLED_REMOVED
+        && finding.path().matches("(.*/)?__pycache__/[^/]+\\.pyc");
+  }
+}

@@ -1,0 +1,286 @@
+package org.asaman.proof.check.venv;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
+/// project or Python itself. Any other file is reported as a finding or listed as unchecked.
+public final class VenvFileVerifier {
+  private final VirtualEnvironment environment;
+  private final DiskFileTree files;
+  private final VenvBaseInterpreter baseInterpreter;
+  private final PycToSourceComparer bytecodeComparer;
+  private final VenvBoilerplateFileDetector boilerplateDetector;
+  private final VenvImportPath importPath;
+
+  private record FileFinding(Optional<Release> owner, String path, VerificationFinding finding) {}
+
+  private final List<FileFinding> fileFindings = new ArrayList<>();
+  private final Map<String, Release> ownersByPath = new HashMap<>();
+  private final Set<String> uncomparedPaths = new HashSet<>();
+  private final Set<VerificationCoverage.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
+
+  /// The installed scripts that match at least one package. One match is enough, because packages
+  /// with the same script name overwrite each other's script.
+  private final Set<String> intactScripts = new HashSet<>();
+
+  /// The wheels that a virtual environment is compared with.
+  ///
+  /// @param wheelhouse the directory of the wheels, if they were built locally
+  /// @param allowsOtherPackages whether to ignore the files of all other packages, which the caller
+  ///   must then report as unchecked
+  public record ExpectedPackages(
+      Map<Release, InstalledWheelComparer> wheels,
+      Optional<Path> wheelhouse,
+      boolean allowsOtherPackages) {}
+
+  /// Verifies all files in the environment.
+  ///
+  /// @param python the interpreter that compiles sources for comparison with their `.pyc` files
+  public VenvFileVerifier(
+      VirtualEnvironment environment,
+      ExpectedPackages expected,
+      VenvBaseInterpreter baseInterpreter,
+      PythonInterpreter python) {
+    this.environment = environment;
+    this.files = environment.files();
+    this.baseInterpreter = baseInterpreter;
+    this.bytecodeComparer = new PycToSourceComparer(environment);
+    this.boilerplateDetector = new VenvBoilerplateFileDetector(environment);
+    expected.wheels().forEach(this::addWheel);
+    this.importPath = new VenvImportPath(environment, ownersByPath.keySet());
+    importPath
+        .listExternalEntries()
+        .forEach(
+            entry -> markUnchecked(VerificationCoverage.SkipReason.OUTSIDE_PATH, entry.toString()));
+    for (InstalledDistInfo distInfo : environment.packages()) {
+      distInfo.listInstallerMetadata().forEach(path -> ownersByPath.put(path, distInfo.release()));
+    }
+    for (InstalledFirstPartyProject project : environment.firstPartyProjects()) {
+      checkFirstPartyProject(
+          project.distInfo(),
+          new FirstPartyInstalledFileCheck(environment, project, expected.wheelhouse()));
+    }
+    environment.packages().stream()
+        .filter(distInfo -> !expected.wheels().containsKey(distInfo.release()))
+        .forEach(
+            expected.allowsOtherPackages()
+                ? distInfo ->
+                    listClaimedFiles(distInfo).stream()
+                        .filter(path -> !overridesPythonPathConfig(path))
+                        .forEach(uncomparedPaths::add)
+                : this::addPackageWithoutWheel);
+    fileFindings.removeIf(fileFinding -> intactScripts.contains(fileFinding.path()));
+    files.paths().forEach(this::checkForStrayFile);
+    checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
+  }
+
+  /// Returns the findings for a package. If `owner` is empty, returns the findings for files that
+  /// belong to no package.
+  public List<VerificationFinding> findings(Optional<Release> owner) {
+    return fileFindings.stream()
+        .filter(fileFinding -> fileFinding.owner().equals(owner))
+        .map(FileFinding::finding)
+        .distinct()
+        .toList();
+  }
+
+  public List<VerificationCoverage.SkippedItem> uncheckedFiles() {
+    return List.copyOf(uncheckedFiles);
+  }
+
+  private void addWheel(Release release, InstalledWheelComparer wheel) {
+    wheel
+        .installPaths()
+        .forEach(path ->
+            recordOwnedFile(release, path, Optional.ofNullable(wheel.findingsByPath().get(path))));
+    checkEntryPointScripts(release, wheel.entryPointScripts());
+  }
+
+  private void checkEntryPointScripts(Release release, List<EntryPointScript> scripts) {
+    for (EntryPointScript script : scripts) {
+      recordOwnedFile(release, script.path(), script.check(environment));
+      for (String path : script.windowsLauncherPaths().filter(files::isRegularFile).toList()) {
+        ownersByPath.put(path, release);
+        markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
+      }
+    }
+  }
+
+  private void checkFirstPartyProject(
+      InstalledDistInfo distInfo, FirstPartyInstalledFileCheck projectCheck) {
+    checkEntryPointScripts(distInfo.release(), projectCheck.entryPointScripts());
+    for (String path : listClaimedFiles(distInfo)) {
+      recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
+      if (projectCheck.isDeclaredMachineCode(path)) {
+        markUnchecked(VerificationCoverage.SkipReason.OWN_MACHINE_CODE, path);
+      }
+    }
+  }
+
+  /// Skips the files of a package that has no wheel to compare with, because the package is
+  /// reported as a whole. Files that run at Python startup are skipped only if the package was
+  /// installed from a direct URL.
+  private void addPackageWithoutWheel(InstalledDistInfo distInfo) {
+    for (String path : listClaimedFiles(distInfo)) {
+      boolean belongsToPackage =
+          path.startsWith(distInfo.sitePackagesPath())
+              ? distInfo.hasDirectUrl()
+                  || !FileExecutionRisk.runsAtPythonStartup(
+                      path.substring(distInfo.sitePackagesPath().length()))
+              : ArchiveMemberPaths.parentDirectory(path)
+                      .equals(VirtualEnvironment.scriptsDirectory())
+                  && !overridesPythonPathConfig(path);
+      if (belongsToPackage) {
+        uncomparedPaths.add(path);
+      }
+    }
+  }
+
+  private static boolean overridesPythonPathConfig(String path) {
+    return ArchiveMemberPaths.parentDirectory(path).equals(VirtualEnvironment.scriptsDirectory())
+        && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
+  }
+
+  /// Returns true if the finding is about an unowned file in `site-packages` that Python would
+  /// neither import nor run. Pickle files count as data, because packages often use them as caches.
+  boolean isStrayDataFile(VerificationFinding finding) {
+    String member = finding.path();
+    return finding.type() == FindingType.INSTALLED_STRAY
+        && !member.startsWith("../")
+        && FileExecutionRisk.of(member.replaceFirst("\\.(pkl|pickle)$", ".data"))
+            == FileExecutionRisk.DATA
+        && !importPath.isAddedByPthFile(environment.sitePackages().resolve(member));
+  }
+
+  /// Returns the files that run at Python startup, such as `.pth` files, and belong to packages
+  /// that were not checked.
+  List<String> listUncheckedStartupFiles() {
+    return uncomparedPaths.stream()
+        .map(environment::relativizeToSitePackages)
+        .filter(FileExecutionRisk::runsAtPythonStartup)
+        .sorted()
+        .toList();
+  }
+
+  /// Returns the files in a package's `RECORD` that the package is allowed to own. Excludes, for
+  /// example, other packages' files, bytecode and the Python executable.
+  private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
+    return distInfo.listRecordedFiles().stream()
+        .filter(path ->
+            !ownersByPath.containsKey(path)
+                && importPath.includes(path)
+                && bytecodeComparer.findSourceFile(path).isEmpty())
+        .filter(path ->
+            !importPath.shadowsWheelModule(path) && !VenvBaseInterpreter.isPythonExecutable(path))
+        .filter(path ->
+            path.startsWith(distInfo.distInfoPath())
+                || !VerificationFinding.isDistInfoPath(environment.relativizeToSitePackages(path)))
+        .toList();
+  }
+
+  private void recordOwnedFile(Release owner, String path, Optional<VerificationFinding> finding) {
+    ownersByPath.put(path, owner);
+    if (finding.isPresent()) {
+      fileFindings.add(new FileFinding(Optional.of(owner), path, finding.get()));
+    } else if (path.startsWith(VirtualEnvironment.scriptsDirectory()) && files.hasFile(path)) {
+      intactScripts.add(path);
+    }
+  }
+
+  private void checkForStrayFile(String path) {
+    if (VenvBaseInterpreter.isPythonExecutable(path)) {
+      checkPythonExecutable(path);
+    } else if (!ownersByPath.containsKey(path)
+        && !uncomparedPaths.contains(path)
+        && bytecodeComparer.findSourceFile(path).isEmpty()
+        && !boilerplateDetector.isStandardVenvFile(path)
+        && !baseInterpreter.providesFile(path)) {
+      findSkipReason(path)
+          .ifPresentOrElse(
+              reason -> markUnchecked(reason, path),
+              () ->
+                  reportStrayFile(
+                      files.isSymlink(path)
+                          ? FindingType.INSTALLED_LINK
+                          : FindingType.INSTALLED_STRAY,
+                      path));
+    }
+  }
+
+  /// Reports a Python executable that does not match the base interpreter. If the base interpreter
+  /// is unknown, the separate check of `pyvenv.cfg` fails instead.
+  private void checkPythonExecutable(String path) {
+    if (OperatingSystem.isWindows()) {
+      markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
+    } else if (baseInterpreter.interpreter().isPresent() && !baseInterpreter.providesFile(path)) {
+      reportStrayFile(FindingType.INSTALLED_PYTHON, path);
+    }
+  }
+
+  private Optional<VerificationCoverage.SkipReason> findSkipReason(String path) {
+    if (boilerplateDetector.isActivationScript(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.ACTIVATION_SCRIPT);
+    }
+    if (bytecodeComparer.isPytestBytecode(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.PYTEST_BYTECODE);
+    }
+    if (boilerplateDetector.isFileManagerMetadata(path)) {
+      return Optional.of(VerificationCoverage.SkipReason.FILE_MANAGER);
+    }
+    return Optional.of(VerificationCoverage.SkipReason.NOT_IMPORTED)
+        .filter(_ -> !importPath.includes(path));
+  }
+
+  private void checkBytecode(PythonInterpreter python, Set<String> skippedSources) {
+    List<String> pycPaths =
+        files.paths().stream()
+            .filter(path ->
+                bytecodeComparer
+                    .findSourceFile(path)
+                    .filter(source ->
+                        ownersByPath.containsKey(source)
+                            || (importPath.includes(source) && !skippedSources.contains(source)))
+                    .isPresent())
+            .toList();
+    for (String path : bytecodeComparer.findMismatches(pycPaths, python)) {
+      Optional<String> source = bytecodeComparer.findSourceFile(path);
+      fileFindings.add(
+          new FileFinding(
+              source.map(ownersByPath::get),
+              path,
+              environment
+                  .createFinding(FindingType.INSTALLED_BYTECODE, path)
+                  .withHeadlineDetail(
+                      source
+                          .map(environment::relativizeToSitePackages)
+                          .map(FindingHeadlineDetail.SourceFile::new))));
+    }
+  }
+
+  private void reportStrayFile(FindingType rule, String path) {
+    fileFindings.add(
+        new FileFinding(Optional.empty(), path, environment.createFinding(rule, path)));
+  }
+
+  private void markUnchecked(VerificationCoverage.SkipReason reason, String path) {
+    uncheckedFiles.add(new VerificationCoverage.SkippedItem(reason, path));
+  }
+}

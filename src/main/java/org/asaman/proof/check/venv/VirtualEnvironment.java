@@ -1,0 +1,227 @@
+package org.asaman.proof.check.venv;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.DirectoryLister;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.LocalProjectFolder;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The layout, files and installed packages of a Python virtual environment. String paths are
+/// relative to the environment's root unless stated otherwise.
+public final class VirtualEnvironment {
+  public static final String CONFIG_FILE_NAME = "pyvenv.cfg";
+
+  /// The file in which `asaman sync` lists the packages that it installed.
+  public static final String MANIFEST_FILE_NAME = "asaman-installed.json";
+
+  private final Path root;
+  private final Path realRoot;
+  private final String pythonVersion;
+  private final List<String> sitePackagesPaths;
+  private final DiskFileTree files;
+  private final NavigableMap<Release, InstalledDistInfo> packages = new TreeMap<>();
+  private final Supplier<List<InstalledFirstPartyProject>> firstPartyProjects =
+      new Lazy<>(() -> InstalledFirstPartyProject.findAll(this));
+
+  private VirtualEnvironment(Path root, String pythonVersion, List<String> sitePackagesPaths) {
+    this.root = root;
+    this.realRoot = PathCanonicalizer.of(root);
+    this.pythonVersion = pythonVersion;
+    this.sitePackagesPaths = sitePackagesPaths;
+    this.files = DiskFileTree.scanUntrusted(realRoot);
+    for (String sitePackagesPath : sitePackagesPaths) {
+      files.pathsUnder(sitePackagesPath).stream()
+          .map(path ->
+              ArchiveMemberPaths.topLevelDirectory(path.substring(sitePackagesPath.length())))
+          .distinct()
+          .flatMap(directory ->
+              InstalledDistInfo.fromDirectory(files, sitePackagesPath, directory).stream())
+          .forEach(distInfo -> packages.putIfAbsent(distInfo.release(), distInfo));
+    }
+  }
+
+  public static boolean isEnvironment(Path directory) {
+    return Files.isRegularFile(directory.resolve(CONFIG_FILE_NAME));
+  }
+
+  public static VirtualEnvironment of(Path root) {
+    if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
+      RequestedPythonVersion pythonVersion =
+          RequestedPythonVersion.fromVirtualEnvironment(root)
+              .orElseThrow(() ->
+                  AsamanException.badFile(
+                      root.resolve(CONFIG_FILE_NAME),
+                      "names no version of Python",
+                      Hint.of("make the environment again")));
+      return new VirtualEnvironment(
+          root, pythonVersion.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
+    }
+    List<String> pythonDirectoryNames = new ArrayList<>();
+    ExceptionTranslator.read(root, () -> DirectoryLister.glob(root.resolve("lib"), "python*"))
+        .forEach(directory -> pythonDirectoryNames.add(String.valueOf(directory.getFileName())));
+    if (pythonDirectoryNames.size() > 1) {
+      throw AsamanException.badFile(
+          root,
+          "has several folders lib/python*",
+          Hint.of("remove those that its Python does not use"));
+    }
+    String pythonDirectoryName =
+        pythonDirectoryNames.stream()
+            .filter(name -> Files.isDirectory(root.resolve("lib", name, "site-packages")))
+            .findFirst()
+            .orElseThrow(
+                () -> AsamanException.badFile(root, "is a virtual environment without packages"));
+    return new VirtualEnvironment(
+        root,
+        pythonDirectoryName.replace("python", ""),
+        Stream.of("lib/", "lib64/")
+            .map(lib -> lib + pythonDirectoryName + "/site-packages/")
+            .toList());
+  }
+
+  /// Returns the environment's root directory as the user specified it, without resolving symlinks.
+  public Path root() {
+    return root;
+  }
+
+  Path realRoot() {
+    return realRoot;
+  }
+
+  /// Returns the environment's Python version, such as `3.12`.
+  public String pythonVersion() {
+    return pythonVersion;
+  }
+
+  public Path sitePackages() {
+    return realRoot.resolve(sitePackagesPaths.getFirst());
+  }
+
+  /// Returns the `site-packages` directory that contains the path. Some systems have a second one
+  /// under `lib64` for native packages.
+  Optional<String> findContainingSitePackages(String path) {
+    return sitePackagesPaths.stream().filter(path::startsWith).findFirst();
+  }
+
+  /// Returns `bin/`, or `Scripts/` on Windows.
+  static String scriptsDirectory() {
+    return OperatingSystem.current().scriptsFolder() + "/";
+  }
+
+  DiskFileTree files() {
+    return files;
+  }
+
+  List<InstalledDistInfo> packages() {
+    return List.copyOf(packages.values());
+  }
+
+  public List<Release> releases() {
+    return List.copyOf(packages.keySet());
+  }
+
+  /// Returns the `.dist-info` metadata of a release, which must be installed.
+  InstalledDistInfo distInfo(Release release) {
+    return Objects.requireNonNull(packages.get(release));
+  }
+
+  /// Returns a release's installed files, or empty if any file no longer matches its hash in
+  /// `RECORD`. This does not rule out tampering, because an attacker can rewrite `RECORD` too.
+  public Optional<Set<String>> listFilesIfUnmodified(Release release) {
+    return distInfo(release)
+        .listFilesIfUnmodified()
+        .map(paths ->
+            paths.stream().map(this::relativizeToSitePackages).collect(Collectors.toSet()));
+  }
+
+  /// Returns the existing files that a release's `RECORD` lists, relative to `site-packages`.
+  public List<String> listRecordedFiles(Release release) {
+    return distInfo(release).listRecordedFiles().stream()
+        .map(this::relativizeToSitePackages)
+        .toList();
+  }
+
+  String sitePackagesPath() {
+    return sitePackagesPaths.getFirst();
+  }
+
+  /// Returns the absolute path of an installed release's `.dist-info` directory.
+  public Path distInfoDirectory(Release release) {
+    return realRoot.resolve(distInfo(release).distInfoPath());
+  }
+
+  /// Returns the local directory that a release was installed from, according to its
+  /// `direct_url.json`.
+  public Optional<LocalProjectFolder> findSourceDirectory(Release release) {
+    return distInfo(release)
+        .readSourceDirectory()
+        .flatMap(directUrl ->
+            directUrl
+                .resolveFolder(Path.of(""))
+                .map(directory ->
+                    new LocalProjectFolder(PathCanonicalizer.of(directory), directUrl.editable())));
+  }
+
+  List<InstalledFirstPartyProject> firstPartyProjects() {
+    return firstPartyProjects.get();
+  }
+
+  /// Returns the releases that were installed from the user's own project directories.
+  public List<Release> firstPartyReleases() {
+    return firstPartyProjects().stream().map(InstalledFirstPartyProject::release).toList();
+  }
+
+  /// Returns the releases that were installed from a package index, meaning that they have no
+  /// `direct_url.json`.
+  public List<Release> releasesFromIndex() {
+    return packages.values().stream()
+        .filter(distInfo -> !distInfo.hasDirectUrl())
+        .map(InstalledDistInfo::release)
+        .toList();
+  }
+
+  /// Converts a path relative to the environment's root into a path relative to `site-packages`, as
+  /// `RECORD` uses.
+  String relativizeToSitePackages(String path) {
+    String sitePackagesPath = sitePackagesPaths.getFirst();
+    return path.startsWith(sitePackagesPath)
+        ? path.substring(sitePackagesPath.length())
+        : sitePackagesPath.replaceAll("[^/]+", "..") + path;
+  }
+
+  VerificationFinding createFinding(FindingType rule, String path) {
+    return VerificationFinding.of(rule, relativizeToSitePackages(path));
+  }
+
+  /// Creates a finding for a file, quoting the offending line if one is given.
+  VerificationFinding createFinding(FindingType rule, String path, Optional<String> line) {
+    return createFinding(rule, path)
+        .withHeadlineDetail(
+            line.map(text ->
+                new FindingHeadlineDetail.AddedLine(
+                    DisplayTextSanitizer.truncate(text.strip(), 1000))));
+  }
+}

@@ -1,0 +1,120 @@
+package org.asaman.proof.compare.diff;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.proof.result.ArchiveDifference;
+
+/// Compares two wheels or two sdists.
+///
+/// The archives are untrusted, so all reads have size limits. A member that cannot be parsed is
+/// compared as raw bytes.
+///
+/// @param comparesFunctions whether to also compare ELF files function by function
+public record ArchiveComparer(boolean comparesFunctions) {
+  public ArchiveComparer() {
+    this(false);
+  }
+
+  /// Returns a comparer that also compares ELF files function by function.
+  public static ArchiveComparer withFunctionComparison() {
+    return new ArchiveComparer(true);
+  }
+
+  /// Returns the similarity level of two archives and the list of their differences.
+  public ArchiveComparisonResult compare(Path left, Path right) {
+    boolean areWheels = validateAndDetectWheels(left, right);
+    Digest leftDigest = hashFile(left);
+    Digest rightDigest = hashFile(right);
+    BoundedDifferenceCollector collector = new BoundedDifferenceCollector();
+    ArchiveSimilarityLevel similarity =
+        leftDigest.equals(rightDigest)
+            ? ArchiveSimilarityLevel.IDENTICAL
+            : compareMembers(left, right, areWheels, collector);
+    return new ArchiveComparisonResult(
+        left.toString(),
+        right.toString(),
+        leftDigest,
+        rightDigest,
+        similarity,
+        collector.differences());
+  }
+
+  private ArchiveSimilarityLevel compareMembers(
+      Path left, Path right, boolean areWheels, BoundedDifferenceCollector collector) {
+    try (DiffableArchive leftArchive = open(left);
+        DiffableArchive rightArchive = open(right)) {
+      ArchiveSimilarityLevel similarity =
+          new ArchiveMemberListComparer(
+                  leftArchive,
+                  rightArchive,
+                  "",
+                  0,
+                  new FileContentComparer(collector, comparesFunctions))
+              .compare(areWheels);
+      if (collector.size() == 0) {
+        collector.add(describeEncodingDifference(left, right));
+      }
+      return similarity;
+    }
+  }
+
+  /// Returns true for two wheels and false for two sdists, judging by the file names. Throws a
+  /// usage error for any other pair.
+  private static boolean validateAndDetectWheels(Path left, Path right) {
+    String leftName = String.valueOf(left.getFileName());
+    String rightName = String.valueOf(right.getFileName());
+    boolean areWheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
+    AsamanException.throwUsageIf(
+        !areWheels
+            && !(ArchiveFileExtensions.isSdist(leftName)
+                && ArchiveFileExtensions.isSdist(rightName)),
+        left + " and " + right + " are neither two wheels nor two sdists by their names",
+        Hint.of("name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip"));
+    return areWheels;
+  }
+
+  private static Digest hashFile(Path file) {
+    if (!Files.isRegularFile(file)) {
+      String message = Files.exists(file) ? "is not a file" : "not found";
+      throw AsamanException.badFile(file, message);
+    }
+    return ExceptionTranslator.read(file, () -> Digest.ofFile(file));
+  }
+
+  private static DiffableArchive open(Path file) {
+    try {
+      return DiffableArchive.open(file, ArchiveLimits.DEFAULT);
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.BadArchive(String _, String member, String message)) {
+        String memberPrefix = member.isEmpty() ? "" : "member '" + member + "' ";
+        throw AsamanException.badFile(file, "cannot be read: " + memberPrefix + message);
+      }
+      throw e;
+    }
+  }
+
+  /// Describes the first differing byte of two archives whose members and parsed headers are all
+  /// equal.
+  private static ArchiveDifference describeEncodingDifference(Path left, Path right) {
+    try {
+      String leftSize = Files.size(left) + " bytes";
+      String rightSize = Files.size(right) + " bytes";
+      long mismatchOffset = Files.mismatch(left, right);
+      String message =
+          "all that can be read is the same; the first byte that differs is " + mismatchOffset;
+      return DifferenceSnippets.createDifference(
+          "", ArchiveDifference.Kind.ARCHIVE, "encoding", leftSize, rightSize, List.of(message));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(left, e);
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package org.asaman.proof.compare.diff;
+
+import java.util.List;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.result.ArchiveDifference;
+
+/// The result of comparing two archives. `differences` is empty if the archives are identical.
+public record ArchiveComparisonResult(
+    String left,
+    String right,
+    Digest leftDigest,
+    Digest rightDigest,
+    ArchiveSimilarityLevel grade,
+    List<ArchiveDifference> differences) {}

@@ -1,0 +1,139 @@
+package org.asaman.proof.compare.diff;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.proof.result.ArchiveDifference;
+
+/// Compares the metadata of two archives, such as member order, timestamps and modes. Reports at
+/// most one difference per property.
+///
+/// @param nestedPath the path of the archives inside their enclosing archives; empty at the top
+///   level
+record ArchiveMetadataComparer(
+    DiffableArchive left,
+    DiffableArchive right,
+    String nestedPath,
+    BoundedDifferenceCollector collector) {
+  private static final int MAX_LISTED_MEMBERS = 20;
+
+  /// The values of one property in the left and the right archive. `label` is usually a member's
+  /// path.
+  private record ValuePair(String label, String left, String right) {
+    boolean isDifferent() {
+      return !left.equals(right);
+    }
+  }
+
+  void reportDifferences() {
+    reportProperty(
+        "gzip header",
+        pairByPosition(left.gzipHeaderFields, right.gzipHeaderFields)
+            .map(pair -> new ValuePair("gzip", pair.left(), pair.right())));
+    reportProperty(
+        "archive format", Stream.of(new ValuePair("archive", left.format, right.format)));
+    List<String> commonPaths = findCommonPaths(left, right);
+    reportProperty("order", pairByPosition(commonPaths, findCommonPaths(right, left)));
+    reportProperty("folders", pairDirectoryEntries());
+    boolean isLeftZip = left instanceof DiffableZipArchive;
+    if (isLeftZip == right instanceof DiffableZipArchive) {
+      reportProperty("times", pairAttribute(commonPaths, ArchiveMemberAttributes::modifiedTime));
+      reportProperty("modes", pairModes(commonPaths));
+      reportProperty("owners", pairAttribute(commonPaths, ArchiveMemberAttributes::owner));
+      reportProperty(
+          isLeftZip ? "flags" : "format",
+          pairAttribute(commonPaths, ArchiveMemberAttributes::flags));
+      reportProperty("compression", pairCompression(commonPaths));
+    }
+  }
+
+  private static List<String> findCommonPaths(DiffableArchive archive, DiffableArchive other) {
+    return archive.members.keySet().stream().filter(other.members::containsKey).toList();
+  }
+
+  private static Stream<ValuePair> pairByPosition(
+      List<String> leftValues, List<String> rightValues) {
+    return IntStream.range(0, Math.min(leftValues.size(), rightValues.size()))
+        .mapToObj(i -> new ValuePair("place " + (i + 1), leftValues.get(i), rightValues.get(i)));
+  }
+
+  /// Returns one pair per directory, saying whether each archive has an explicit entry for that
+  /// directory.
+  private Stream<ValuePair> pairDirectoryEntries() {
+    return Stream.of(left, right)
+        .flatMap(archive -> archive.members.entrySet().stream())
+        .filter(member -> member.getValue().isDirectory())
+        .map(Map.Entry::getKey)
+        .distinct()
+        .sorted()
+        .map(path ->
+            new ValuePair(path, describePresence(left, path), describePresence(right, path)));
+  }
+
+  private static String describePresence(DiffableArchive archive, String path) {
+    return archive.members.containsKey(path) ? "an entry" : "none";
+  }
+
+  private Stream<ValuePair> pairAttribute(
+      List<String> commonPaths, Function<ArchiveMemberAttributes, String> property) {
+    return commonPaths.stream()
+        .filter(path -> left.member(path).type() == right.member(path).type())
+        .map(path ->
+            new ValuePair(
+                path, property.apply(left.member(path)), property.apply(right.member(path))));
+  }
+
+  /// Returns the left and right Unix mode of each member. The file type bits are omitted if they
+  /// are equal.
+  private Stream<ValuePair> pairModes(List<String> commonPaths) {
+    return pairAttribute(commonPaths, ArchiveMemberAttributes::mode)
+        .map(mode ->
+            mode.left().regionMatches(0, mode.right(), 0, 2)
+                ? new ValuePair(mode.label(), mode.left().substring(2), mode.right().substring(2))
+                : mode);
+  }
+
+  /// Returns the left and right compression details of each member with equal content. Different
+  /// compressed bytes count as a difference even if their size is equal.
+  private Stream<ValuePair> pairCompression(List<String> commonPaths) {
+    List<String> equalContentPaths =
+        commonPaths.stream()
+            .filter(path -> left.member(path).digest().equals(right.member(path).digest()))
+            .toList();
+    return pairAttribute(equalContentPaths, ArchiveMemberAttributes::compression)
+        .map(pair ->
+            pair.isDifferent()
+                    || left.hashCompressedContent(pair.label())
+                        .equals(right.hashCompressedContent(pair.label()))
+                ? pair
+                : new ValuePair(pair.label(), pair.left(), pair.right() + ", other ones"));
+  }
+
+  private void reportProperty(String propertyName, Stream<ValuePair> pairs) {
+    List<ValuePair> differingPairs = pairs.filter(ValuePair::isDifferent).toList();
+    if (differingPairs.isEmpty()) {
+      return;
+    }
+    List<String> lines = new ArrayList<>();
+    for (ValuePair pair :
+        differingPairs.subList(0, Math.min(MAX_LISTED_MEMBERS, differingPairs.size()))) {
+      lines.add(pair.label() + ": " + pair.left() + " became " + pair.right());
+    }
+    if (differingPairs.size() > MAX_LISTED_MEMBERS) {
+      lines.add("and " + (differingPairs.size() - MAX_LISTED_MEMBERS) + " more");
+    }
+    String leftValue = differingPairs.getFirst().left();
+    String rightValue = differingPairs.getFirst().right();
+    collector.add(
+        DifferenceSnippets.createDifference(
+            nestedPath,
+            ArchiveDifference.Kind.ARCHIVE,
+            propertyName,
+            leftValue,
+            rightValue,
+            lines));
+  }
+}

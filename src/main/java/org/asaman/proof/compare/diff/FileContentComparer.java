@@ -1,0 +1,169 @@
+package org.asaman.proof.compare.diff;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.archive.StrictGzipInputStream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.proof.result.ArchiveDifference;
+
+/// Compares the contents of two files. Tries a format-specific comparison (archive, metadata, JSON
+/// or ELF), then a text diff, then raw bytes.
+record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
+  private static final int MAX_NESTING_DEPTH = 4;
+
+  /// Compares two files as one particular format. Throws `IOException` if either file is not in
+  /// that format.
+  private interface ComparisonStrategy {
+    List<ArchiveDifference> findDifferences() throws IOException;
+  }
+
+  /// Reports the differences between two files that are known to be unequal.
+  ///
+  /// @param displayPath the path shown in the report
+  /// @param path the file's path in the innermost archive
+  void reportDifferences(String displayPath, String path, byte[] left, byte[] right, int depth) {
+    if ((depth < MAX_NESTING_DEPTH && tryCompareAsArchives(displayPath, path, left, right, depth))
+        || tryStrategy(() -> compareKnownFormat(displayPath, path, left, right))
+        || tryStrategy(() -> TextLineComparer.compare(displayPath, left, right))) {
+      return;
+    }
+    int mismatchOffset = Math.max(0, Arrays.mismatch(left, right));
+    String leftHex = DifferenceSnippets.formatHex(left, mismatchOffset);
+    String rightHex = DifferenceSnippets.formatHex(right, mismatchOffset);
+    collector.add(
+        DifferenceSnippets.createDifference(
+            displayPath,
+            ArchiveDifference.Kind.BINARY,
+            "byte " + mismatchOffset,
+            leftHex,
+            rightHex));
+  }
+
+  private boolean tryStrategy(ComparisonStrategy strategy) {
+    try {
+      List<ArchiveDifference> differences = strategy.findDifferences();
+      differences.forEach(collector::add);
+      return !differences.isEmpty();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private List<ArchiveDifference> compareKnownFormat(
+      String displayPath, String path, byte[] left, byte[] right) throws IOException {
+    if (path.matches("(.*/)?PKG-INFO|" + FileNameClassifier.DIST_INFO_REGEX + "METADATA")) {
+      return MetadataHeaderComparer.compare(
+          displayPath, ArchiveDifference.Kind.METADATA, left, right);
+    }
+    if (path.matches(FileNameClassifier.DIST_INFO_REGEX + "WHEEL")) {
+      return MetadataHeaderComparer.compare(displayPath, ArchiveDifference.Kind.WHEEL, left, right);
+    }
+    if (FileNameClassifier.endsWithIgnoreCase(path, ".json")) {
+      return JsonFieldComparer.compare(displayPath, left, right);
+    }
+    List<ArchiveDifference> sectionDifferences =
+        ElfSectionComparer.compare(displayPath, left, right);
+    return comparesFunctions
+        ? Stream.concat(
+                MachineCodeReportFactory.compareFunctions(displayPath, left, right).stream(),
+                sectionDifferences.stream())
+            .toList()
+        : sectionDifferences;
+  }
+
+  /// Compares two files as nested archives. Returns false if they are not readable archives or if
+  /// no difference was found.
+  private boolean tryCompareAsArchives(
+      String displayPath, String path, byte[] left, byte[] right, int depth) {
+    Optional<String> suffix =
+        FileNameClassifier.isZip(path)
+            ? Optional.of(".zip")
+            : FileNameClassifier.findTarSuffix(path);
+    if ((suffix.isEmpty() && !FileNameClassifier.endsWithIgnoreCase(path, ".gz"))
+        || !collector.tryReserveNestedArchive()) {
+      return false;
+    }
+    if (suffix.isEmpty()) {
+      return tryCompareAsGzip(displayPath, path, left, right, depth);
+    }
+    int initialDifferenceCount = collector.size();
+    try (DiffableArchive leftArchive = openNestedArchive(left, suffix.get());
+        DiffableArchive rightArchive = openNestedArchive(right, suffix.get())) {
+      ArchiveSimilarityLevel _ =
+          new ArchiveMemberListComparer(leftArchive, rightArchive, displayPath, depth + 1, this)
+              .compare(path.endsWith(".whl"));
+    } catch (AsamanException _) {
+      return collector.size() > initialDifferenceCount;
+    }
+    return collector.size() > initialDifferenceCount || collector.isFull();
+  }
+
+  private DiffableArchive openNestedArchive(byte[] content, String suffix) {
+    try {
+      Path file = Files.createTempFile("asaman-", suffix);
+      try {
+        DiffableArchive archive =
+            DiffableArchive.open(Files.write(file, content), collector.nestedLimits());
+        archive
+            .members
+            .values()
+            .forEach(member -> collector.addUnpackedBytes(member.digest().size()));
+        return archive;
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Compares the headers and decompressed contents of two gzip files. Returns true if a difference
+  /// was reported.
+  private boolean tryCompareAsGzip(
+      String displayPath, String path, byte[] left, byte[] right, int depth) {
+    try (StrictGzipInputStream leftInput =
+            new StrictGzipInputStream(new ByteArrayInputStream(left));
+        StrictGzipInputStream rightInput =
+            new StrictGzipInputStream(new ByteArrayInputStream(right))) {
+      byte[] leftContent = leftInput.readNBytes(DiffableArchive.MAX_MEMBER_BYTES);
+      byte[] rightContent = rightInput.readNBytes(DiffableArchive.MAX_MEMBER_BYTES);
+      if (leftInput.read() >= 0 || rightInput.read() >= 0) {
+        return false;
+      }
+      collector.addUnpackedBytes(leftContent.length + (long) rightContent.length);
+      String leftHeader = String.join(", ", leftInput.headerFields());
+      String rightHeader = String.join(", ", rightInput.headerFields());
+      if (!leftHeader.equals(rightHeader)) {
+        collector.add(
+            DifferenceSnippets.createDifference(
+                displayPath,
+                ArchiveDifference.Kind.ARCHIVE,
+                "gzip header",
+                leftHeader,
+                rightHeader));
+      }
+      if (Arrays.equals(leftContent, rightContent)) {
+        return !leftHeader.equals(rightHeader);
+      }
+      String innerFileName =
+          path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
+      reportDifferences(
+          displayPath + "!/" + DisplayTextSanitizer.escape(innerFileName),
+          innerFileName,
+          leftContent,
+          rightContent,
+          depth + 1);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

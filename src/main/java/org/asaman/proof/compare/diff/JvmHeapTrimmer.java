@@ -1,0 +1,24 @@
+package org.asaman.proof.compare.diff;
+
+/// Keeps memory use low in long runs by triggering garbage collection. Otherwise the serial
+/// collector lets the heap grow to its limit before freeing archive listings and large binaries.
+public final class JvmHeapTrimmer {
+  private static final long MIN_GROWTH_BYTES = 64L << 20;
+  private static long usedBytesAfterLastGc;
+
+  private JvmHeapTrimmer() {}
+
+  /// Runs the garbage collector if heap use has grown substantially since the last trim. Call this
+  /// method between tasks.
+  public static synchronized void trim() {
+    if (usedHeapBytes()
+        > usedBytesAfterLastGc + Math.max(MIN_GROWTH_BYTES, usedBytesAfterLastGc / 2)) {
+      System.gc();
+      usedBytesAfterLastGc = usedHeapBytes();
+    }
+  }
+
+  private static long usedHeapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+}

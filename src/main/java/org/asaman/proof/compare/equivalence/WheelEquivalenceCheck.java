@@ -1,0 +1,100 @@
+package org.asaman.proof.compare.equivalence;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.archive.ZipTimestampCopier;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Checks whether two wheels install the same paths, bytes, executable bits and directories. Strict
+/// verification and signed results rely only on this Java package, so it contains no
+/// backend-specific heuristics.
+///
+/// Only ZIP details, such as compression, and the metadata that [DistInfoEquivalenceCheck] allows
+/// may differ. Member order is ignored, which is safe only if the wheel has no
+/// [WheelInstallPathCollision].
+public final class WheelEquivalenceCheck {
+  private WheelEquivalenceCheck() {}
+
+  /// The way in which two wheels differ at one path.
+  public enum MismatchKind {
+    /// The file has different bytes, or exists in only one wheel.
+    CONTENT,
+    LINK,
+    EXECUTABLE_BIT,
+    /// An empty directory exists in only one wheel. This matters because uv installs empty
+    /// directories, and Python can import them as namespace packages.
+    EMPTY_FOLDER
+  }
+
+  /// A file or directory that two wheels install differently.
+  public record InstallMismatch(String path, MismatchKind kind) {}
+
+  /// Returns true if the two wheels are byte-identical after the published wheel's ZIP timestamps
+  /// are applied to the rebuilt wheel.
+  ///
+  /// @param adjustedCopy the output path for the rebuilt wheel with the new timestamps
+  public static boolean isIdenticalExceptForTimestamps(
+      Path published, Path rebuilt, Path adjustedCopy) throws IOException {
+    if (Files.size(rebuilt) != Files.size(published)) {
+      return false;
+    }
+    ZipTimestampCopier.copy(rebuilt, published, adjustedCopy);
+    return Files.mismatch(adjustedCopy, published) < 0;
+  }
+
+  /// Returns the differences in what the two wheels install, or an empty set if the wheels are
+  /// equivalent.
+  public static Set<InstallMismatch> findMismatches(
+      Release release, WheelFileTree published, WheelFileTree rebuilt) {
+    DistInfoEquivalenceCheck distInfoCheck =
+        new DistInfoEquivalenceCheck(rebuilt.findDistInfoDirectory(release), published, rebuilt);
+    Set<InstallMismatch> mismatches = new LinkedHashSet<>();
+    for (String path : union(published.paths(), rebuilt.paths())) {
+      boolean isInBothWheels = published.hasFile(path) && rebuilt.hasFile(path);
+      boolean hasSameContent =
+          isInBothWheels && published.fingerprint(path).equals(rebuilt.fingerprint(path));
+      if (published.isSymlink(path) != rebuilt.isSymlink(path)) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.LINK));
+      } else if (!hasSameContent && !distInfoCheck.isEquivalent(path)) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.CONTENT));
+      }
+      if (isInBothWheels && !hasSameExecutableBits(published.member(path), rebuilt.member(path))) {
+        mismatches.add(new InstallMismatch(path, MismatchKind.EXECUTABLE_BIT));
+      }
+    }
+    Set<String> publishedEmptyDirectories = published.emptyDirectories();
+    Set<String> rebuiltEmptyDirectories = rebuilt.emptyDirectories();
+    for (String directory : union(publishedEmptyDirectories, rebuiltEmptyDirectories)) {
+      if (publishedEmptyDirectories.contains(directory)
+          != rebuiltEmptyDirectories.contains(directory)) {
+        mismatches.add(new InstallMismatch(directory, MismatchKind.EMPTY_FOLDER));
+      }
+    }
+    return mismatches;
+  }
+
+  /// Returns true if two METADATA or PKG-INFO files are equal apart from descriptive content, such
+  /// as `Summary` or the README text.
+  public static boolean isEquivalentMetadata(byte[] first, byte[] second) {
+    return DistInfoEquivalenceCheck.extractSignificantHeaders(first)
+        .equals(DistInfoEquivalenceCheck.extractSignificantHeaders(second));
+  }
+
+  private static boolean hasSameExecutableBits(ZipMember first, ZipMember second) {
+    return first.isExecutableForPip() == second.isExecutableForPip()
+        && first.isExecutableForUv() == second.isExecutableForUv()
+        && first.isExecutable() == second.isExecutable();
+  }
+
+  private static Set<String> union(Set<String> first, Set<String> second) {
+    Set<String> allPaths = new TreeSet<>(first);
+    allPaths.addAll(second);
+    return allPaths;
+  }
+}

@@ -1,0 +1,46 @@
+package org.asaman.proof.compare.equivalence;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.asaman.formats.archive.FileNameNormalizer;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Two members of a wheel that install to the same path. Which file wins depends on the installer
+/// and on the order of the members in the archive.
+public record WheelInstallPathCollision(String earlierMember, String laterMember) {
+  public static List<WheelInstallPathCollision> findAll(WheelFileTree wheel) {
+    Map<String, String> membersByInstallPath = new HashMap<>();
+    List<WheelInstallPathCollision> collisions = new ArrayList<>();
+    for (String member : wheel.pathsInArchiveOrder()) {
+      String installPath =
+          resolveInstallPath(
+              wheel.isCaseSensitive() ? member : FileNameNormalizer.foldPath(member));
+      String earlierMember = membersByInstallPath.put(installPath, member);
+      if (earlierMember != null) {
+        collisions.add(new WheelInstallPathCollision(earlierMember, member));
+      }
+    }
+    return collisions;
+  }
+
+  /// Returns a canonical install path for a wheel member. For example, `x.data/data/bin/tool` and
+  /// `x.data/scripts/tool` both give `scripts/tool`.
+  ///
+  /// Like pip, accepts any directory name that ends in `.data`. Treats `lib64` as `lib`, because
+  /// virtual environments link the two.
+  private static String resolveInstallPath(String member) {
+    String topLevelDirectory = ArchiveMemberPaths.topLevelDirectory(member);
+    if (!topLevelDirectory.endsWith(WheelFileTree.DATA_DIRECTORY)) {
+      return "purelib/" + member;
+    }
+    return member
+        .substring(topLevelDirectory.length())
+        .replaceFirst("^data/lib64/", "data/lib/")
+        .replaceFirst("^(platlib|data/lib/(([^/]+/)?(site|dist)-packages|python))/", "purelib/")
+        .replaceFirst("^data/(bin|scripts)/", "scripts/")
+        .replaceFirst("^data/include/(site/)?(python|pypy)[^/]*/[^/]+/", "headers/");
+  }
+}

@@ -1,0 +1,355 @@
+package org.asaman.proof.compare.filetree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
+import org.asaman.formats.problem.AsamanException;
+
+/// The files in a project's directory at one Git commit. Symlinks are followed within the
+/// repository.
+///
+/// Files that are identical in the published sdist or wheel are read from that archive, so Git
+/// fetches only the files that differ.
+public final class CommitFileTree implements FileTree {
+  private static final int MAX_SYMLINK_HOPS = 16;
+  private static final int MAX_FILES = 500_000;
+  private static final int MAX_SYMLINK_TARGET_BYTES = 4096;
+
+  private final GitCommitTree gitTree;
+  private final String projectDirectory;
+  private final ReleaseFilesWithGitBlobIds publishedArchive;
+  private final NavigableMap<String, Entry> entriesByPath = new TreeMap<>();
+  private final Map<String, String> unloadedSubmodules = new TreeMap<>();
+  private final Set<String> pathsAddedByRootMove = new HashSet<>();
+  private int visitedEntryCount;
+
+  /// The repository directory that corresponds to the root of the published archive.
+  private String rootDirectory;
+
+  private CommitFileTree(
+      GitCommitTree gitTree, ReleaseFilesWithGitBlobIds publishedArchive, String projectDirectory) {
+    this.gitTree = gitTree;
+    this.projectDirectory = ArchiveMemberPaths.toDirectoryPath(projectDirectory);
+    this.rootDirectory = this.projectDirectory;
+    this.publishedArchive = publishedArchive;
+  }
+
+  /// Creates a tree that contains only the named files from `projectDirectory`.
+  public static CommitFileTree ofSelectedFiles(
+      GitCommitTree gitTree,
+      String projectDirectory,
+      List<String> fileNames,
+      ReleaseFilesWithGitBlobIds publishedArchive) {
+    CommitFileTree partialTree = new CommitFileTree(gitTree, publishedArchive, projectDirectory);
+    fileNames.forEach(name ->
+        partialTree
+            .resolveSymlinks(partialTree.projectDirectory + name)
+            .filter(Entry::isBlob)
+            .ifPresent(file -> partialTree.entriesByPath.put(name, file)));
+    return partialTree;
+  }
+
+  /// Creates a tree of all files in the project directory. Loads a submodule only if the published
+  /// archive contains files from it.
+  ///
+  /// @param projectDirectory the project's path in the repository, or an empty string for the
+  ///   repository root
+  public CommitFileTree(
+      GitCommitTree gitTree, String projectDirectory, ReleaseFilesWithGitBlobIds publishedArchive) {
+    this(gitTree, publishedArchive, projectDirectory);
+    addDirectory(this.projectDirectory, "", true);
+    loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
+    // Build backends may copy the nearest license, README or `.gitignore` from a parent directory
+    // into the sdist.
+    for (String ancestorDirectory : ArchiveMemberPaths.ancestorDirectories(this.projectDirectory)) {
+      for (Entry entry : gitTree.list(ArchiveMemberPaths.normalize(ancestorDirectory))) {
+        String name = ArchiveMemberPaths.fileName(entry.path());
+        if (ArchiveMemberPaths.isDocumentName(name) || name.equals(".gitignore")) {
+          resolveSymlinks(entry.path())
+              .filter(Entry::isBlob)
+              .ifPresent(file -> entriesByPath.putIfAbsent(name, file));
+        }
+      }
+    }
+  }
+
+  /// Adds a file or directory from the repository to this tree at `destinationPath`.
+  ///
+  /// @param sourcePath a path relative to the project directory, which may start with `../`
+  public void includeAtPath(String sourcePath, String destinationPath) {
+    resolveSymlinks(projectDirectory + sourcePath)
+        .filter(_ -> !sourcePath.startsWith("/"))
+        .ifPresent(entry -> {
+          if (entry.isBlob()) {
+            entriesByPath.put(ArchiveMemberPaths.normalize(destinationPath), entry);
+          } else {
+            addDirectory(
+                ArchiveMemberPaths.toDirectoryPath(entry.path()),
+                ArchiveMemberPaths.toDirectoryPath(destinationPath),
+                true);
+          }
+        });
+  }
+
+  /// Moves this tree's root up to an ancestor of the project directory, to match how maturin lays
+  /// out an sdist for a Cargo workspace.
+  ///
+  /// @param keepsOldPath selects the project files, such as `pyproject.toml`, that also stay at
+  ///   their current tree paths
+  public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
+    Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
+    entriesByPath.clear();
+    unloadedSubmodules.clear();
+    rootDirectory = newRoot;
+    addDirectory(newRoot, "", true);
+    loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
+
+    pathsAddedByRootMove.addAll(entriesByPath.keySet());
+    projectEntries.forEach((path, entry) -> {
+      if (keepsOldPath.test(path)
+          && !(ArchiveMemberPaths.isDocumentName(path) && isPublishedUnchanged(path))) {
+        entriesByPath.put(path, entry);
+        pathsAddedByRootMove.remove(path);
+      }
+    });
+  }
+
+  /// Returns true if [#moveRootTo] added the file at `path` when it extended this tree to an
+  /// ancestor of the project directory.
+  public boolean isAddedByRootMove(String path) {
+    return pathsAddedByRootMove.contains(path);
+  }
+
+  /// Converts a path from the project's build configuration to the matching path in the sdist. A
+  /// path that starts with `../` is made relative to this tree's root; any other path is only
+  /// normalized.
+  public String toSdistPath(String path) {
+    return ArchiveMemberPaths.normalize(path).startsWith("../")
+        ? toRootRelativePath(path)
+        : ArchiveMemberPaths.normalize(path);
+  }
+
+  /// Converts a path relative to the project directory into a path relative to this tree's root.
+  public String toRootRelativePath(String path) {
+    return ArchiveMemberPaths.join(projectDirectory.substring(rootDirectory.length()), path);
+  }
+
+  /// Converts a path in this tree into a path relative to the repository root.
+  public String toRepositoryPath(String path) {
+    return hasFile(path)
+        ? Objects.requireNonNull(entriesByPath.get(path)).path()
+        : rootDirectory + path;
+  }
+
+  /// Returns the Git blob ID of the file at `path`, which must exist.
+  public String blobId(String path) {
+    return Objects.requireNonNull(entriesByPath.get(path), path).id();
+  }
+
+  /// Returns true if the published archive contains this commit's file at the same path and with
+  /// the same content.
+  public boolean isPublishedUnchanged(String path) {
+    return hasFile(path)
+        && blobId(path).equals(publishedArchive.blobIds(gitTree.commit()).get(path));
+  }
+
+  /// Reads a UTF-8 file by its path from the repository root. Returns an empty string if the file
+  /// is missing, a symlink or too large.
+  public String readRepositoryText(String repositoryPath) {
+    return gitTree
+        .findEntry(repositoryPath)
+        .filter(entry -> entry.isBlob() && entry.mode() != Mode.LINK)
+        .flatMap(entry -> readEntry(entry, MAX_CONTENT_BYTES))
+        .map(bytes -> new String(bytes, UTF_8))
+        .orElse("");
+  }
+
+  /// Fetches the submodules that match `pathFilter` and adds their files to this tree. Returns true
+  /// if any submodule not yet loaded matched.
+  public boolean loadSubmodules(Predicate<String> pathFilter) {
+    List<String> submodulePaths = unloadedSubmodules.keySet().stream().filter(pathFilter).toList();
+    for (String path : submodulePaths) {
+      addDirectory(Objects.requireNonNull(unloadedSubmodules.remove(path)) + "/", path + "/", true);
+    }
+    if (!submodulePaths.isEmpty()) {
+      loadSubmodules(pathFilter);
+    }
+    return !submodulePaths.isEmpty();
+  }
+
+  private void addDirectory(
+      String repositoryDirectory, String destinationDirectory, boolean followDirectorySymlinks) {
+    List<Entry> symlinks = new ArrayList<>();
+    gitTree.walk(
+        ArchiveMemberPaths.normalize(repositoryDirectory),
+        entry -> {
+          if (++visitedEntryCount > MAX_FILES) {
+            throw AsamanException.badArchive(
+                "the commit", destinationDirectory, "exceeds the limit of " + MAX_FILES + " files");
+          }
+          String treePath =
+              destinationDirectory + entry.path().substring(repositoryDirectory.length());
+          if (entry.mode() == Mode.LINK) {
+            symlinks.add(entry);
+          } else if (entry.mode() == Mode.SUBMODULE) {
+            unloadedSubmodules.put(treePath, entry.path());
+          } else {
+            entriesByPath.put(treePath, entry);
+          }
+        });
+    gitTree.prefetch(symlinks);
+    for (Entry symlink : symlinks) {
+      String treePath =
+          destinationDirectory + symlink.path().substring(repositoryDirectory.length());
+      resolveSymlinks(symlink.path())
+          .ifPresent(target -> {
+            String targetDirectory = ArchiveMemberPaths.toDirectoryPath(target.path());
+            if (target.isBlob()) {
+              entriesByPath.put(treePath, target);
+            } else if (followDirectorySymlinks && !symlink.path().startsWith(targetDirectory)) {
+              addDirectory(targetDirectory, treePath + "/", destinationDirectory.isEmpty());
+            }
+          });
+    }
+  }
+
+  /// Returns the Git entry at `path` after following symlinks. As in a file system, `link/..` is
+  /// the parent of the link's target.
+  private Optional<Entry> resolveSymlinks(String path) {
+    Deque<String> remainingSegments = new ArrayDeque<>(List.of(path.split("/")));
+    String currentPath = "";
+    int symlinkHops = 0;
+    while (!remainingSegments.isEmpty()) {
+      String nextPath = ArchiveMemberPaths.join(currentPath, remainingSegments.pop());
+      Optional<Entry> entry = gitTree.findEntry(nextPath);
+      if (entry.isPresent() && entry.get().mode() != Mode.LINK) {
+        currentPath = nextPath;
+        continue;
+      }
+      Optional<String> target = entry.flatMap(this::readSymlinkTarget);
+      if (target.isEmpty() || ++symlinkHops > MAX_SYMLINK_HOPS) {
+        return Optional.empty();
+      }
+      List.of(target.get().split("/")).reversed().forEach(remainingSegments::push);
+    }
+    return gitTree.findEntry(currentPath);
+  }
+
+  private Optional<String> readSymlinkTarget(Entry symlink) {
+    return gitTree
+        .readBlob(symlink, MAX_SYMLINK_TARGET_BYTES)
+        .map(bytes -> new String(bytes, UTF_8))
+        .filter(text -> !text.startsWith("/"));
+  }
+
+  /// Returns the target of the symlink at `path`, or empty if there is no symlink or its target is
+  /// absolute.
+  public Optional<String> findSymlinkTarget(String path) {
+    return gitTree
+        .findEntry(rootDirectory + path)
+        .filter(entry -> entry.mode() == Mode.LINK)
+        .flatMap(this::readSymlinkTarget);
+  }
+
+  public boolean isSubmodule(String path) {
+    return gitTree
+        .findEntry(rootDirectory + path)
+        .filter(entry -> entry.mode() == Mode.SUBMODULE)
+        .isPresent();
+  }
+
+  /// Returns the submodule that contains `path` if Git could not fetch that submodule, and empty
+  /// otherwise.
+  public Optional<GitCommitTree.Submodule> findUnavailableSubmodule(String path) {
+    return gitTree
+        .findSubmodule(rootDirectory + path)
+        .filter(submodule -> submodule.unavailableReason().isPresent());
+  }
+
+  /// Returns a tree for each ancestor of the project directory that contains one of `fileNames`,
+  /// nearest first.
+  public List<CommitFileTree> findAncestorTreesContaining(Collection<String> fileNames) {
+    return ArchiveMemberPaths.ancestorDirectories(projectDirectory).stream()
+        .filter(ancestorDirectory ->
+            fileNames.stream()
+                .anyMatch(name -> gitTree.findEntry(ancestorDirectory + name).isPresent()))
+        .map(ancestorDirectory -> new CommitFileTree(gitTree, ancestorDirectory, publishedArchive))
+        .toList();
+  }
+
+  public GitCommitTree commit() {
+    return gitTree;
+  }
+
+  /// Returns the project's path in the repository with a trailing slash, or an empty string for the
+  /// repository root.
+  public String projectDirectory() {
+    return projectDirectory;
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return entriesByPath.navigableKeySet();
+  }
+
+  @Override
+  public FileContentFingerprint fingerprint(String path) {
+    String blobId = blobId(path);
+    return publishedArchive
+        .findPathByBlobId(blobId)
+        .map(publishedArchive.files()::fingerprint)
+        .or(() -> readBytes(path).map(FileContentFingerprint::of))
+        .orElseGet(
+            // An oversized file gets a placeholder that matches no published file.
+            () -> new FileContentFingerprint(blobId, blobId, MAX_CONTENT_BYTES + 1L, false));
+  }
+
+  @Override
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    return Optional.ofNullable(entriesByPath.get(path))
+        .flatMap(entry -> readEntry(entry, Math.min(maxBytes, MAX_CONTENT_BYTES)));
+  }
+
+  private Optional<byte[]> readEntry(Entry entry, int maxBytes) {
+    return publishedArchive
+        .findPathByBlobId(entry.id())
+        .map(publishedPath -> publishedArchive.files().readBytes(publishedPath, maxBytes))
+        .orElseGet(() -> gitTree.readBlob(entry, maxBytes));
+  }
+
+  @Override
+  public void prefetch(Collection<String> paths) {
+    gitTree.prefetch(
+        paths.stream()
+            .flatMap(path -> Stream.ofNullable(entriesByPath.get(path)))
+            .filter(entry -> publishedArchive.findPathByBlobId(entry.id()).isEmpty())
+            .toList());
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return Objects.requireNonNull(entriesByPath.get(path), path).mode() == Mode.EXECUTABLE;
+  }
+
+  @Override
+  public boolean isSymlink(String path) {
+    return findSymlinkTarget(path).isPresent();
+  }
+}

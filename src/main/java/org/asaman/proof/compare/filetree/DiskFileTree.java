@@ -1,0 +1,139 @@
+package org.asaman.proof.compare.filetree;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.PortablePath;
+
+/// A [FileTree] for a directory on disk. The directory is scanned once, and each file is hashed at
+/// most once.
+public final class DiskFileTree implements FileTree {
+  private static final int MAX_FILES = 2_000_000;
+  private static final ThreadLocal<FileContentFingerprint.Hasher> FINGERPRINT_READER =
+      ThreadLocal.withInitial(FileContentFingerprint.Hasher::new);
+
+  private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
+
+  private final NavigableMap<String, FileEntry> entries = new TreeMap<>();
+  private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
+
+  /// Scans a directory without following symlinks. Symlinks, pipes and devices are listed, but read
+  /// as empty files.
+  public static DiskFileTree scanUntrusted(Path directory) {
+    return new DiskFileTree(directory, false, _ -> false);
+  }
+
+  /// Scans a directory, following symlinks to files and skipping unreadable subdirectories.
+  public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
+    return new DiskFileTree(directory, true, shouldSkipDirectory);
+  }
+
+  private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
+    SimpleFileVisitor<Path> visitor =
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return !directory.equals(root) && shouldSkipDirectory.test(directory)
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (entries.size() == MAX_FILES) {
+              throw AsamanException.badFile(
+                  root,
+                  "has more than " + MAX_FILES + " files",
+                  Hint.of("move large data out of it"));
+            }
+            boolean isRegularFile =
+                attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
+            entries.put(
+                PortablePath.relativize(root, file),
+                new FileEntry(file, isRegularFile, !isRegularFile && attributes.isSymbolicLink()));
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException cause) {
+            if (!isTrusted) {
+              throw AsamanException.unreadable(file, cause);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        };
+    Path _ = ExceptionTranslator.read(root, () -> Files.walkFileTree(root, visitor));
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return entries.navigableKeySet();
+  }
+
+  /// Returns the location on disk of `path`, which must exist in this tree.
+  public Path toDiskPath(String path) {
+    return requireEntry(path).file();
+  }
+
+  public boolean isRegularFile(String path) {
+    return hasFile(path) && requireEntry(path).isRegularFile();
+  }
+
+  /// Returns true if `path` is a regular file with the given SHA-256.
+  public boolean hasHash(String path, String sha256) {
+    return isRegularFile(path) && fingerprint(path).sha256().equals(sha256);
+  }
+
+  @Override
+  public FileContentFingerprint fingerprint(String path) {
+    return fingerprintCache.computeIfAbsent(
+        path, _ -> FINGERPRINT_READER.get().computeFingerprint(this, path));
+  }
+
+  @Override
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    return Optional.of(path)
+        .filter(this::isRegularFile)
+        .map(_ -> readFirstBytes(path, maxBytes + 1))
+        .filter(bytes -> bytes.length <= maxBytes);
+  }
+
+  @Override
+  public InputStream open(String path) {
+    return ExceptionTranslator.read(
+        toDiskPath(path),
+        () ->
+            isRegularFile(path)
+                ? Files.newInputStream(toDiskPath(path))
+                : InputStream.nullInputStream());
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return Files.isExecutable(toDiskPath(path));
+  }
+
+  @Override
+  public boolean isSymlink(String path) {
+    return hasFile(path) && requireEntry(path).isSymlink();
+  }
+
+  private FileEntry requireEntry(String path) {
+    return Objects.requireNonNull(entries.get(path), path);
+  }
+}

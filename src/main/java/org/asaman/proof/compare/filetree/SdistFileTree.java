@@ -1,0 +1,263 @@
+package org.asaman.proof.compare.filetree;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.SequenceInputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.problem.AsamanException;
+import org.jspecify.annotations.Nullable;
+
+/// The files of an sdist, with paths relative to its top-level directory and with links resolved.
+///
+/// Small configuration files are cached in memory. Other files are extracted on demand, so the
+/// archive must stay on disk until this tree is closed.
+public final class SdistFileTree implements FileTree, AutoCloseable {
+  private static final int MAX_TOTAL_CACHED_BYTES = 8 << 20;
+  private static final int MAX_CACHED_FILE_BYTES = 512 << 10;
+  private static final int MAX_LINKED_FILES = 100_000;
+
+  private final String fileName;
+  private final Path archive;
+  private final DiskCacheStore store;
+  private final Map<String, String> linkTargets = new TreeMap<>();
+  private final NavigableMap<String, FileContentFingerprint> fingerprintsByPath = new TreeMap<>();
+  private final Map<FileContentFingerprint, byte[]> contentCache = new HashMap<>();
+  private final Map<FileContentFingerprint, Long> tempFileOffsets = new HashMap<>();
+  private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
+  private final Set<String> executablePaths = new HashSet<>();
+  private final Set<String> symbolicLinks = new HashSet<>();
+  private final Set<String> directories = new HashSet<>();
+  private long cachedByteCount;
+  private @Nullable Path tempDirectory;
+
+  private SdistFileTree(String fileName, Path archive, DiskCacheStore store) {
+    this.fileName = fileName;
+    this.archive = archive;
+    this.store = store;
+  }
+
+  /// Opens an sdist and hashes all of its files in a single pass.
+  ///
+  /// @throws AsamanException if the archive is malformed or too large
+  public static SdistFileTree read(String fileName, Path archive, DiskCacheStore store) {
+    SdistFileTree sdist = new SdistFileTree(fileName, archive, store);
+    sdist.linkTargets.putAll(sdist.forEachFile(sdist::indexFile));
+    sdist.expandLinks();
+    sdist.expandLinks(); // The second call resolves links that point to other links.
+    return sdist;
+  }
+
+  /// Returns a map from each symlink or hard link to its target. Both paths are relative to the
+  /// sdist's top-level directory.
+  public Map<String, String> linkTargets() {
+    return Collections.unmodifiableMap(linkTargets);
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return fingerprintsByPath.navigableKeySet();
+  }
+
+  @Override
+  public FileContentFingerprint fingerprint(String path) {
+    return Objects.requireNonNull(fingerprintsByPath.get(path), path);
+  }
+
+  @Override
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    FileContentFingerprint fingerprint = fingerprintsByPath.get(path);
+    if (fingerprint == null || fingerprint.size() > Math.min(maxBytes, MAX_CONTENT_BYTES)) {
+      return Optional.empty();
+    }
+    if (contentCache.containsKey(fingerprint)) {
+      return Optional.of(contentCache.get(fingerprint));
+    }
+    try (RandomAccessFile in = new RandomAccessFile(extractToTempFileOnce().toFile(), "r")) {
+      byte[] content = new byte[(int) fingerprint.size()];
+      in.seek(Objects.requireNonNull(tempFileOffsets.get(fingerprint)));
+      in.readFully(content);
+      return Optional.of(content);
+    } catch (IOException e) {
+      throw store.ioError(e);
+    }
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return executablePaths.contains(path);
+  }
+
+  @Override
+  public boolean isSymlink(String path) {
+    return symbolicLinks.contains(path);
+  }
+
+  @Override
+  public SortedSet<String> emptyDirectories() {
+    return directories.stream()
+        .filter(directory -> !hasDirectory(directory))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Path extractToTempFileOnce() throws IOException {
+    if (tempDirectory == null) {
+      tempDirectory = store.createTempFolder("sdist");
+      try (FileChannel out =
+          FileChannel.open(
+              tempDirectory.resolve("content"),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.WRITE)) {
+        forEachFile((path, in) -> {
+          FileContentFingerprint fingerprint = fingerprint(path);
+          if (fingerprint.size() <= MAX_CONTENT_BYTES
+              && tempFileOffsets.putIfAbsent(fingerprint, out.position()) == null) {
+            in.transferTo(Channels.newOutputStream(out));
+          }
+        });
+      }
+    }
+    return tempDirectory.resolve("content");
+  }
+
+  private void indexFile(String path, InputStream in) throws IOException {
+    if (cachedByteCount > MAX_TOTAL_CACHED_BYTES || !isLikelyToBeRead(path)) {
+      fingerprintsByPath.put(path, hasher.computeFingerprint(in));
+      return;
+    }
+    byte[] firstBytes = in.readNBytes(MAX_CACHED_FILE_BYTES);
+    FileContentFingerprint fingerprint =
+        hasher.computeFingerprint(
+            new SequenceInputStream(new ByteArrayInputStream(firstBytes), in));
+    fingerprintsByPath.put(path, fingerprint);
+    if (fingerprint.size() == firstBytes.length) {
+      contentCache.put(fingerprint, firstBytes);
+      cachedByteCount += firstBytes.length;
+    }
+  }
+
+  private static boolean isLikelyToBeRead(String path) {
+    String name = ArchiveMemberPaths.fileName(path);
+    return switch (name) {
+      case "meson.build", "Cargo.toml" -> true;
+      case "__init__.py" -> path.split("/").length <= 3;
+      default ->
+          name.equals(path)
+              || name.endsWith("ignore")
+              || name.endsWith(".in")
+              || name.contains("version")
+              || path.contains(".egg-info/")
+              || path.startsWith("req");
+    };
+  }
+
+  private void expandLinks() {
+    int linkedFileCount = 0;
+    for (Map.Entry<String, String> link : linkTargets.entrySet()) {
+      String target = link.getValue();
+      for (String path :
+          hasFile(target) ? List.of(target) : List.copyOf(pathsUnder(target + "/"))) {
+        if (++linkedFileCount > MAX_LINKED_FILES) {
+          throw createArchiveError(
+              link.getKey(), "links to more than " + MAX_LINKED_FILES + " files");
+        }
+        String linkedPath = link.getKey() + path.substring(target.length());
+        fingerprintsByPath.put(linkedPath, fingerprint(path));
+        if (isExecutable(path)) {
+          executablePaths.add(linkedPath);
+        }
+      }
+    }
+  }
+
+  private AsamanException createArchiveError(String path, String message) {
+    return AsamanException.badArchive(fileName, path, message);
+  }
+
+  /// A callback that receives the path and content of each regular file in an sdist.
+  public interface FileContentConsumer {
+    void accept(String path, InputStream content) throws IOException;
+  }
+
+  /// Streams every regular file in the archive to `consumer`.
+  ///
+  /// @return a map from each symlink or hard link to its target path
+  public Map<String, String> forEachFile(FileContentConsumer consumer) {
+    Map<String, String> targetsByLinkPath = new TreeMap<>();
+    SourceArchiveReader.readCaseSensitive(
+        fileName,
+        archive,
+        ArchiveLimits.DEFAULT,
+        new ArchiveMemberSink() {
+          private String rootDirectory = "";
+
+          @Override
+          public void directory(String path) {
+            directories.add(ArchiveMemberPaths.toDirectoryPath((path + "/").split("/", 2)[1]));
+          }
+
+          @Override
+          public void file(String path, boolean executable, InputStream content)
+              throws IOException {
+            if (executable) {
+              executablePaths.add(stripRootDirectory(path));
+            }
+            consumer.accept(stripRootDirectory(path), content);
+          }
+
+          @Override
+          public void symlink(String path, String target) {
+            symbolicLinks.add(stripRootDirectory(path));
+            targetsByLinkPath.put(
+                stripRootDirectory(path),
+                ArchiveMemberPaths.normalize(
+                    ArchiveMemberPaths.parentDirectory(stripRootDirectory(path)) + target));
+          }
+
+          @Override
+          public void hardLink(String path, String targetPath) {
+            targetsByLinkPath.put(stripRootDirectory(path), stripRootDirectory(targetPath));
+          }
+
+          private String stripRootDirectory(String path) {
+            if (rootDirectory.isEmpty()) {
+              rootDirectory = ArchiveMemberPaths.topLevelDirectory(path);
+            }
+            if (rootDirectory.isEmpty() || !path.startsWith(rootDirectory)) {
+              throw createArchiveError(path, "is outside the top folder of the source");
+            }
+            return path.substring(rootDirectory.length());
+          }
+        });
+    return targetsByLinkPath;
+  }
+
+  @Override
+  public void close() {
+    if (tempDirectory != null) {
+      store.deleteTempFolder(tempDirectory);
+    }
+  }
+}

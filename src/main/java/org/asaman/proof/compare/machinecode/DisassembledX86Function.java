@@ -1,0 +1,89 @@
+package org.asaman.proof.compare.machinecode;
+
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.dec.Decoder;
+import com.github.icedland.iced.x86.dec.DecoderOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.compare.machinecode.function.X86Function;
+import org.asaman.proof.compare.machinecode.function.X86FunctionProofFailedException;
+
+/// Implements [X86Function] by disassembling a function of the rebuilt or the published ELF file.
+/// Includes the parts that the compiler moved out of line, such as `foo.cold`.
+final class DisassembledX86Function implements X86Function {
+  private final Map<Long, Instruction> instructions = new HashMap<>();
+  private final Map<Long, Reference> references = new HashMap<>();
+  private final NavigableMap<Long, DwarfCallFrameRules> unwindRulesByStart = new TreeMap<>();
+  private final long entryAddress;
+  private final Map<Long, List<Long>> jumpTables;
+  private final java.util.function.Function<Reference, ExternalTarget> targetResolver;
+
+  DisassembledX86Function(
+      ElfMemoryImage image,
+      Map<UnwindEntry, String> namesByFrame,
+      Map<Long, List<Long>> jumpTables,
+      java.util.function.Function<Reference, ExternalTarget> targetResolver) {
+    this.entryAddress = namesByFrame.keySet().iterator().next().start();
+    this.jumpTables = jumpTables;
+    this.targetResolver = targetResolver;
+    namesByFrame.forEach((frame, name) -> {
+      unwindRulesByStart.put(frame.start(), new DwarfCallFrameRules(image, frame, name));
+      Decoder decoder = RebuiltX86FunctionLayout.createDecoder(image, frame.start(), frame.size());
+      Decoder amdDecoder =
+          RebuiltX86FunctionLayout.createDecoder(
+              image, frame.start(), frame.size(), DecoderOptions.AMD);
+      while (decoder.getIP() < frame.start() + frame.size()) {
+        Instruction instruction = decoder.decode();
+        // AMD and Intel processors interpret some prefixes differently, so reject an instruction
+        // unless both decode it identically.
+        if (instruction.isInvalid()
+            || !instruction.equalsAllBits(amdDecoder.decode())
+            || (instruction.getMnemonic() == Mnemonic.PAUSE && instruction.getLength() != 2)
+            || (instruction.getMnemonic() == Mnemonic.NOP
+                && ElfPaddingValidator.nopLengthAt(
+                        image, instruction.getIP(), instruction.getNextIP())
+                    == 0)) {
+          throw new X86FunctionProofFailedException("an unknown instruction");
+        }
+        instructions.put(instruction.getIP(), instruction);
+        Optional.ofNullable(RebuiltX86FunctionLayout.extractReference(decoder, instruction))
+            .ifPresent(reference -> references.put(instruction.getIP(), reference));
+      }
+    });
+  }
+
+  @Override
+  public long entryAddress() {
+    return entryAddress;
+  }
+
+  @Override
+  public Map<Long, Instruction> instructions() {
+    return instructions;
+  }
+
+  @Override
+  public ExternalTarget resolveTarget(long instructionAddress) {
+    return targetResolver.apply(Objects.requireNonNull(references.get(instructionAddress)));
+  }
+
+  @Override
+  public Map<Long, List<Long>> jumpTables() {
+    return jumpTables;
+  }
+
+  @Override
+  public UnwindInfo unwindInfoAt(long address, boolean isCall) {
+    return Objects.requireNonNull(unwindRulesByStart.floorEntry(address))
+        .getValue()
+        .unwindInfoAt(address, isCall);
+  }
+}

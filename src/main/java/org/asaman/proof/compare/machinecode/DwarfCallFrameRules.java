@@ -1,0 +1,203 @@
+package org.asaman.proof.compare.machinecode;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+import org.asaman.proof.compare.machinecode.function.X86Function;
+import org.asaman.proof.compare.machinecode.function.X86FunctionProofFailedException;
+
+/// Parses a function's DWARF call frame information and exception table, which describe how to
+/// unwind the stack at each of its addresses.
+final class DwarfCallFrameRules {
+  /// Maps the DWARF number of each callee-saved register (rbx, rbp, r12 to r15) to its number in
+  /// the x86 instruction encoding.
+  private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
+      Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
+
+  /// Matches a DWARF Common Information Entry (CIE) with the standard x86-64 alignment factors and
+  /// initial unwind rules. Group 1 captures any further rules.
+  private static final Pattern STANDARD_CIE_PATTERN =
+      Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
+
+  private static final long CFA_REGISTER_KEY = -1;
+  private static final long CFA_OFFSET_KEY = -2;
+  private static final long ARGS_SIZE_KEY = -3;
+  private static final long DWARF_RSP = 7;
+
+  private record CallSite(long end, long handlerOffset, long action) {}
+
+  private final NavigableMap<Long, SortedMap<Long, Long>> rulesByAddress = new TreeMap<>();
+  private final NavigableMap<Long, CallSite> callSitesByStart = new TreeMap<>();
+  private final UnwindEntry frame;
+  private final String exceptionTableName;
+
+  /// Parses the unwind rules and exception handlers of `frame`.
+  ///
+  /// @param exceptionTableName identifies the function's exception table; must be equal for the
+  ///   rebuilt and the published function
+  /// @throws X86FunctionProofFailedException for rules that ordinary functions do not use, such as
+  ///   DWARF expressions
+  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry frame, String exceptionTableName) {
+    this.frame = frame;
+    this.exceptionTableName = exceptionTableName;
+    Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(frame.commonInfo().rules());
+    if (!cieMatcher.matches()) {
+      throw unsupportedRulesError();
+    }
+    try {
+      readRules(cieMatcher.group(1), Map.of(CFA_REGISTER_KEY, DWARF_RSP, CFA_OFFSET_KEY, 8L));
+      if (rulesByAddress.size() > 1) {
+        throw unsupportedRulesError();
+      }
+      readRules(frame.rules(), Objects.requireNonNull(rulesByAddress.get(frame.start())));
+      if (frame.exceptionTableAddress() != 0) {
+        readCallSites(
+            ByteBuffer.wrap(image.fileBytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .position(image.toFileOffset(frame.exceptionTableAddress(), 1)));
+      }
+    } catch (BufferUnderflowException | NoSuchElementException _) {
+      throw unsupportedRulesError();
+    }
+  }
+
+  private void readRules(String programHex, Map<Long, Long> initialRules) {
+    ByteBuffer program =
+        ByteBuffer.wrap(HexFormat.of().parseHex(programHex)).order(ByteOrder.LITTLE_ENDIAN);
+    SortedMap<Long, Long> row = new TreeMap<>(initialRules);
+    Deque<SortedMap<Long, Long>> savedRows = new ArrayDeque<>();
+    long address = frame.start();
+    while (program.hasRemaining()) {
+      int opcode = Byte.toUnsignedInt(program.get());
+      long inlineOperand = opcode & 0x3f;
+      rulesByAddress.put(address, new TreeMap<>(row));
+      switch (opcode < 0x40 ? opcode : opcode & 0xc0) {
+        case 0 -> {}
+        case 0x40 -> address += inlineOperand;
+        case 2 -> address += Byte.toUnsignedInt(program.get());
+        case 3 -> address += Short.toUnsignedInt(program.getShort());
+        case 4 -> address += Integer.toUnsignedLong(program.getInt());
+        case 0x80 -> row.put(requireCalleeSaved(inlineOperand), readUleb128(program));
+        case 0xc0 -> {
+          // Reject DW_CFA_restore for a register that has an initial rule, because unwinders
+          // disagree on whether that rule is restored.
+          if (initialRules.containsKey(inlineOperand)) {
+            throw unsupportedRulesError();
+          }
+          row.remove(requireCalleeSaved(inlineOperand));
+        }
+        case 0x0a -> savedRows.push(new TreeMap<>(row));
+        case 0x0b -> {
+          Long argsSize = row.get(ARGS_SIZE_KEY); // DW_CFA_restore_state keeps the argument size.
+          row = savedRows.pop();
+          row.compute(ARGS_SIZE_KEY, (_, _) -> argsSize);
+        }
+        case 0x0c ->
+            row.putAll(
+                Map.of(
+                    CFA_REGISTER_KEY, readUleb128(program), CFA_OFFSET_KEY, readUleb128(program)));
+        case 0x0d -> row.put(CFA_REGISTER_KEY, readUleb128(program));
+        case 0x0e -> row.put(CFA_OFFSET_KEY, readUleb128(program));
+        case 0x2e -> row.put(ARGS_SIZE_KEY, readUleb128(program));
+        default -> throw unsupportedRulesError();
+      }
+    }
+    rulesByAddress.put(address, row);
+  }
+
+  private static long requireCalleeSaved(long register) {
+    if (!CALLEE_SAVED_BY_DWARF_NUMBER.containsKey(register)) {
+      throw unsupportedRulesError();
+    }
+    return register;
+  }
+
+  /// Parses the call sites in a function's exception table (`.gcc_except_table`). The rest of that
+  /// table is compared separately, as ordinary data.
+  private void readCallSites(ByteBuffer exceptionTable) {
+    if (exceptionTable.get() != -1
+        || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
+        || exceptionTable.get() != 1) {
+      throw unsupportedRulesError();
+    }
+    for (long end = readUleb128(exceptionTable) + exceptionTable.position();
+        exceptionTable.position() < end; ) {
+      long start = frame.start() + readUleb128(exceptionTable);
+      if (!callSitesByStart.isEmpty() && start < callSitesByStart.lastEntry().getValue().end) {
+        throw unsupportedRulesError();
+      }
+      callSitesByStart.put(
+          start,
+          new CallSite(
+              start + readUleb128(exceptionTable),
+              readUleb128(exceptionTable),
+              readUleb128(exceptionTable)));
+    }
+  }
+
+  private static long readUleb128(ByteBuffer bytes) {
+    long value = 0;
+    for (int shift = 0; shift < 35; shift += 7) {
+      byte nextByte = bytes.get();
+      value |= (nextByte & 127L) << shift;
+      if (nextByte >= 0) {
+        return value;
+      }
+    }
+    throw unsupportedRulesError();
+  }
+
+  private static X86FunctionProofFailedException unsupportedRulesError() {
+    return new X86FunctionProofFailedException("unknown unwind rules");
+  }
+
+  /// Returns the stack unwinding information that applies at `address`.
+  ///
+  /// @param isCall true to include the exception handler, which matters only at calls because no
+  ///   other instruction throws
+  X86Function.UnwindInfo unwindInfoAt(long address, boolean isCall) {
+    SortedMap<Long, Long> row =
+        Objects.requireNonNull(rulesByAddress.floorEntry(address)).getValue();
+    long cfaRegister = row.getOrDefault(CFA_REGISTER_KEY, DWARF_RSP);
+    long requiredRegisterMask =
+        cfaRegister == DWARF_RSP
+            ? 0
+            : 1L << CALLEE_SAVED_BY_DWARF_NUMBER.getOrDefault(requireCalleeSaved(cfaRegister), 0);
+    for (var register : CALLEE_SAVED_BY_DWARF_NUMBER.entrySet()) {
+      requiredRegisterMask |= row.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
+    }
+    if (!isCall || frame.exceptionTableAddress() == 0) {
+      return new X86Function.UnwindInfo(row.toString(), requiredRegisterMask, 0);
+    }
+    Optional<CallSite> site =
+        Optional.ofNullable(callSitesByStart.floorEntry(address))
+            .map(Map.Entry::getValue)
+            .filter(callSite -> address < callSite.end);
+    // A call site's action is an offset into the function's exception table, so include the table's
+    // name to identify the action.
+    return new X86Function.UnwindInfo(
+        row
+            + site.map(callSite ->
+                    (callSite.handlerOffset == 0 ? " action " : " handler and action ")
+                        + callSite.action
+                        + (callSite.action == 0 ? "" : " of " + exceptionTableName))
+                .orElse(" terminate"),
+        requiredRegisterMask,
+        site.filter(callSite -> callSite.handlerOffset != 0)
+            .map(callSite -> frame.start() + callSite.handlerOffset)
+            .orElse(0L));
+  }
+}

@@ -1,0 +1,139 @@
+package org.asaman.proof.compare.machinecode;
+
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.DATA;
+import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
+
+/// Compares a data section of the rebuilt ELF file with the published file. Pointers and jump table
+/// entries must lead to corresponding targets, and all other bytes must be equal.
+final class ElfDataSectionComparer {
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final ElfMemoryImage publishedImage;
+  private final ElfMemoryImage rebuiltImage;
+
+  ElfDataSectionComparer(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+    publishedImage = addressMap.publishedLibrary.image();
+    rebuiltImage = addressMap.rebuiltLibrary.image();
+  }
+
+  void checkSection(Block block) {
+    Long shift = addressMap.addressShifts.get(block);
+    if (shift == null) {
+      // An all-zero section need not be located in the published file. Any reference to it fails
+      // its own check.
+      require(addressMap.rebuiltBlocks.isAllZeros(block.start(), block.end()), DATA, block.name());
+      return;
+    }
+    long publishedStart = block.start() + shift;
+    require(
+        publishedImage.isMapped(publishedStart, block.size(), ElfMemoryImage.READ)
+            && shift % block.alignment() == 0
+            && publishedImage.requireLoadSegment(publishedStart, block.size()).flags()
+                == rebuiltImage.requireLoadSegment(block.start(), block.size()).flags()
+            && publishedImage.staysWritable(publishedStart)
+                == rebuiltImage.staysWritable(block.start())
+            && publishedImage.staysWritable(publishedStart + block.size() - 1)
+                == rebuiltImage.staysWritable(block.end() - 1),
+        DATA,
+        block.name());
+    var addressBytes = new BitSet();
+    for (Relocation relocation :
+        addressMap
+            .rebuiltLibrary
+            .relocations()
+            .entriesByAddress
+            .subMap(block.start(), block.end())
+            .values()) {
+      requireDataMatch(
+          relocation.address() + 8 <= block.end()
+              && addressMap.relocationMatches(relocation, relocation.address() + shift),
+          block,
+          relocation.address());
+      addressMap.publishedLibrary.relocations().markUsed(relocation.address() + shift);
+      int offset = (int) (relocation.address() - block.start());
+      addressBytes.set(offset, offset + 8);
+    }
+    checkRelativeOffsets(block, shift, addressBytes);
+    for (int i = addressBytes.nextClearBit(0);
+        i < block.size();
+        i = addressBytes.nextClearBit(i + 1)) {
+      requireDataMatch(
+          rebuiltImage.readUnsigned(block.start() + i, 1)
+              == publishedImage.readUnsigned(publishedStart + i, 1),
+          block,
+          block.start() + i);
+    }
+    publishedImage.markAccounted(publishedStart, block.size());
+  }
+
+  /// Checks that the section's 32-bit relative offsets, such as jump table entries, lead to
+  /// corresponding targets in both files. Marks their bytes in `addressBytes`.
+  ///
+  /// Entries are relative to the table's start, which is inferred from the addresses that code
+  /// refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So
+  /// unless a known `switch` confirms the start, each entry is also checked against the earlier
+  /// possible starts.
+  private void checkRelativeOffsets(Block block, long shift, BitSet addressBytes) {
+    long tableStart = -1;
+    long previousEntryAddress = -1;
+    List<Long> earlierTableStarts = new ArrayList<>();
+    for (var entry :
+        addressMap
+            .rebuiltBlocks
+            .linkTimeRelocations
+            .subMap(block.start(), block.end())
+            .entrySet()) {
+      if (!entry.getValue().isRelative()) {
+        continue;
+      }
+      long entryAddress = entry.getKey();
+      if (entryAddress != previousEntryAddress + 4
+          || addressMap.switchTableAddresses.contains(entryAddress)) {
+        earlierTableStarts.clear();
+      } else if (tableStart >= 0 && addressMap.referencedAddresses.contains(entryAddress)) {
+        earlierTableStarts.add(tableStart);
+      }
+      tableStart =
+          addressMap.referencedAddresses.contains(entryAddress)
+              ? entryAddress
+              : entryAddress == previousEntryAddress + 4 ? tableStart : -1;
+      previousEntryAddress = entryAddress;
+      requireDataMatch(
+          entryAddress + 4 <= block.end()
+              && (addressMap.verifiedJumpTableEntries.contains(entryAddress)
+                  || hasCorrespondingTarget(
+                      entryAddress, tableStart < 0 ? entryAddress : tableStart, shift))
+              && earlierTableStarts.stream()
+                  .filter(start ->
+                      rebuiltImage.isMapped(
+                          start + rebuiltImage.readSigned(entryAddress, 4),
+                          1,
+                          ElfMemoryImage.EXECUTE))
+                  .allMatch(start -> hasCorrespondingTarget(entryAddress, start, shift)),
+          block,
+          entryAddress);
+      int offset = (int) (entryAddress - block.start());
+      addressBytes.set(offset, offset + 4);
+    }
+  }
+
+  private boolean hasCorrespondingTarget(long entryAddress, long base, long shift) {
+    return addressMap.addressesCorrespond(
+        entryAddress,
+        base + rebuiltImage.readSigned(entryAddress, 4),
+        base + shift + publishedImage.readSigned(entryAddress + shift, 4));
+  }
+
+  private static void requireDataMatch(boolean condition, Block block, long address) {
+    if (!condition) {
+      throw new ElfProofFailedException(
+          DATA, block.name() + "+0x" + Long.toHexString(address - block.start()));
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package org.asaman.proof.compare.machinecode;
+
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.START_UP_CODE;
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNWIND_TABLES;
+import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+
+/// Compares the dynamic sections, dynamic symbols and unwind tables of the published and the
+/// rebuilt ELF file.
+final class ElfDynamicLinkingComparer {
+  /// The libraries that make up glibc. The two files may list different ones in DT_NEEDED, because
+  /// linkers differ in this. The version of each imported symbol must still match.
+  private static final Set<String> GLIBC_LIBRARIES =
+      Set.of(
+          "libc.so.6",
+          "libm.so.6",
+          "libpthread.so.0",
+          "libdl.so.2",
+          "librt.so.1",
+          "libutil.so.1",
+          LinuxTargetPlatform.LINUX_X86_64.loader().replaceFirst(".*/", ""));
+
+  private static final long DF_BIND_NOW = 8;
+  private static final int MAX_STALE_STRING_BYTES = 4096;
+
+  private ElfDynamicLinkingComparer() {}
+
+  static void checkDynamicSections(
+      PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
+    ElfDynamicSection publishedSection = addressMap.publishedLibrary.dynamicSection();
+    ElfDynamicSection rebuiltSection = addressMap.rebuiltLibrary.dynamicSection();
+    checkNeededLibraries(publishedSection, rebuiltSection, bundledLibraries);
+    for (var tag :
+        List.of(
+            ElfDynamicSection.Tag.INIT,
+            ElfDynamicSection.Tag.FINI,
+            ElfDynamicSection.Tag.INIT_ARRAY,
+            ElfDynamicSection.Tag.FINI_ARRAY)) {
+      require(
+          rebuiltSection.has(tag) == publishedSection.has(tag)
+              && (!rebuiltSection.has(tag)
+                  || addressMap.addressesCorrespond(
+                      0, rebuiltSection.get(tag), publishedSection.get(tag))),
+          START_UP_CODE,
+          "DT_" + tag);
+    }
+    for (var tag :
+        List.of(
+            ElfDynamicSection.Tag.INIT_ARRAYSZ,
+            ElfDynamicSection.Tag.FINI_ARRAYSZ,
+            ElfDynamicSection.Tag.SYMBOLIC,
+            ElfDynamicSection.Tag.FLAGS_1)) {
+      require(
+          rebuiltSection.has(tag) == publishedSection.has(tag)
+              && rebuiltSection.get(tag) == publishedSection.get(tag),
+          LINKING,
+          "DT_" + tag);
+    }
+    require(
+        effectiveFlags(rebuiltSection) == effectiveFlags(publishedSection), LINKING, "DT_FLAGS");
+    require(
+        rebuiltSection.has(ElfDynamicSection.Tag.SONAME)
+                == publishedSection.has(ElfDynamicSection.Tag.SONAME)
+            && rebuiltSection
+                .readString(ElfDynamicSection.Tag.SONAME)
+                .equals(publishedSection.readString(ElfDynamicSection.Tag.SONAME)),
+        LINKING,
+        "DT_SONAME");
+    checkSearchPaths(publishedSection, rebuiltSection, bundledLibraries);
+    // When auditwheel bundles libraries, patchelf leaves stale data behind: the old address of the
+    // dynamic section, the old library names and the old search path.
+    ElfMemoryImage image = addressMap.publishedLibrary.image();
+    if (publishedSection.has(ElfDynamicSection.Tag.PLTGOT)) {
+      long address = image.readUnsigned(publishedSection.get(ElfDynamicSection.Tag.PLTGOT), 8);
+      require(
+          bundledLibraries.isEmpty()
+              ? address
+                  == Objects.requireNonNull(image.findSegment(ElfMemoryImage.PT_DYNAMIC)).start()
+              : image.isMapped(address, 1, ElfMemoryImage.WRITE),
+          LINKING,
+          "DT_PLTGOT");
+    }
+    publishedSection.checkUnusedStringBytes(
+        bundledLibraries.isEmpty() ? 0 : MAX_STALE_STRING_BYTES);
+  }
+
+  private static void checkNeededLibraries(
+      ElfDynamicSection publishedSection,
+      ElfDynamicSection rebuiltSection,
+      AuditwheelBundledLibraries bundledLibraries) {
+    List<String> rebuiltLibraries = listNonGlibcLibraries(rebuiltSection);
+    List<String> publishedLibraries = listNonGlibcLibraries(publishedSection);
+    // A directory on the RPATH could hold a malicious file named like a glibc library. auditwheel's
+    // directory is exempt, because every file in it is reported.
+    boolean searchesOtherDirectories =
+        Stream.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH)
+            .flatMap(tag -> readSearchPath(publishedSection, tag).stream())
+            .anyMatch(directory ->
+                directory.isEmpty() || !directory.equals(bundledLibraries.searchPathEntry()));
+    require(
+        rebuiltLibraries.size() == publishedLibraries.size()
+            && IntStream.range(0, rebuiltLibraries.size())
+                .allMatch(i ->
+                    rebuiltLibraries.get(i).equals(publishedLibraries.get(i))
+                        || bundledLibraries.isBundledCopy(
+                            rebuiltLibraries.get(i), publishedLibraries.get(i)))
+            && findShadowingGlibcLibraries(publishedSection)
+                .equals(findShadowingGlibcLibraries(rebuiltSection))
+            && (!searchesOtherDirectories
+                || publishedSection.neededLibraries.stream()
+                    .filter(GLIBC_LIBRARIES::contains)
+                    .allMatch(rebuiltSection.neededLibraries::contains)),
+        LINKING,
+        "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
+  }
+
+  /// Returns the glibc libraries that DT_NEEDED lists before one of the project's libraries, keyed
+  /// by their distance from the last such library. The order matters because an earlier library's
+  /// symbols take precedence.
+  private static Map<Integer, String> findShadowingGlibcLibraries(
+      ElfDynamicSection dynamicSection) {
+    List<String> precedingLibraries =
+        dynamicSection.neededLibraries.reversed().stream()
+            .dropWhile(name ->
+                GLIBC_LIBRARIES.contains(name) || name.matches("lib(gcc_s|stdc\\+\\+)\\.so\\.\\d"))
+            .toList();
+    return IntStream.range(0, precedingLibraries.size())
+        .boxed()
+        .filter(i -> GLIBC_LIBRARIES.contains(precedingLibraries.get(i)))
+        .collect(Collectors.toMap(i -> i, precedingLibraries::get));
+  }
+
+  private static void checkSearchPaths(
+      ElfDynamicSection publishedSection,
+      ElfDynamicSection rebuiltSection,
+      AuditwheelBundledLibraries bundledLibraries) {
+    List<ElfDynamicSection.Tag> tags =
+        List.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH);
+    if (!bundledLibraries.isEmpty()) {
+      Stream<String> relativeDirectories =
+          tags.stream()
+              .flatMap(
+                  tag -> dropAbsoluteDirectories(readSearchPath(rebuiltSection, tag)).stream());
+      require(
+          !publishedSection.has(ElfDynamicSection.Tag.RUNPATH)
+              && readSearchPath(publishedSection, ElfDynamicSection.Tag.RPATH)
+                  .equals(
+                      Stream.concat(
+                              relativeDirectories, Stream.of(bundledLibraries.searchPathEntry()))
+                          .distinct()
+                          .toList()),
+          LINKING,
+          "DT_RPATH");
+      return;
+    }
+    for (var tag : tags) {
+      List<String> rebuiltPath = readSearchPath(rebuiltSection, tag);
+      List<String> publishedPath = readSearchPath(publishedSection, tag);
+      require(
+          publishedPath.equals(rebuiltPath)
+              || publishedPath.equals(dropAbsoluteDirectories(rebuiltPath)),
+          LINKING,
+          "DT_" + tag);
+    }
+  }
+
+  /// Returns a library search path without its absolute directories, which the rebuild's compiler
+  /// and Python add for their own installations.
+  private static List<String> dropAbsoluteDirectories(List<String> directories) {
+    return directories.stream().filter(directory -> !directory.startsWith("/")).toList();
+  }
+
+  private static List<String> readSearchPath(
+      ElfDynamicSection dynamicSection, ElfDynamicSection.Tag tag) {
+    return dynamicSection.has(tag)
+        ? List.of(dynamicSection.readString(tag).split(":", -1))
+        : List.of();
+  }
+
+  private static long effectiveFlags(ElfDynamicSection dynamicSection) {
+    return dynamicSection.get(ElfDynamicSection.Tag.FLAGS)
+        | (dynamicSection.has(ElfDynamicSection.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
+  }
+
+  private static List<String> listNonGlibcLibraries(ElfDynamicSection dynamicSection) {
+    return dynamicSection.neededLibraries.stream()
+        .filter(name -> !GLIBC_LIBRARIES.contains(name))
+        .toList();
+  }
+
+  static void checkSymbols(PublishedToRebuiltAddressMap addressMap) {
+    NavigableMap<String, DynamicSymbol> unmatchedSymbols = new TreeMap<>();
+    addressMap
+        .rebuiltLibrary
+        .symbols()
+        .forEach(symbol ->
+            require(
+                unmatchedSymbols.put(symbol.versionedName(), symbol) == null,
+                UNSUPPORTED,
+                symbol.versionedName()));
+    for (DynamicSymbol publishedSymbol : addressMap.publishedLibrary.symbols()) {
+      // Reject GNU indirect functions (IFUNC). Their resolvers run while relocations are applied,
+      // and the order of relocations is not compared.
+      require(
+          !publishedSymbol.isIndirectFunction(),
+          UNSUPPORTED,
+          "indirect function " + publishedSymbol.versionedName());
+      DynamicSymbol rebuiltSymbol = unmatchedSymbols.remove(publishedSymbol.versionedName());
+      require(
+          rebuiltSymbol != null
+              && rebuiltSymbol.attributes() == publishedSymbol.attributes()
+              && rebuiltSymbol.isDefined() == publishedSymbol.isDefined()
+              && rebuiltSymbol.isFoundByDlsym() == publishedSymbol.isFoundByDlsym()
+              && expectedPublishedSize(addressMap, rebuiltSymbol) == publishedSymbol.size()
+              && ((rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal())
+                  ? addressMap.addressesCorrespond(
+                      0, rebuiltSymbol.value(), publishedSymbol.value())
+                  : rebuiltSymbol.value() == publishedSymbol.value()),
+          LINKING,
+          publishedSymbol.versionedName());
+    }
+    if (!unmatchedSymbols.isEmpty()) {
+      throw new ElfProofFailedException(LINKING, unmatchedSymbols.firstKey());
+    }
+  }
+
+  private static long expectedPublishedSize(
+      PublishedToRebuiltAddressMap addressMap, DynamicSymbol rebuiltSymbol) {
+    Block function =
+        rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal()
+            ? addressMap.rebuiltBlocks.functions.get(rebuiltSymbol.value())
+            : null;
+    return function != null && function.size() == rebuiltSymbol.size()
+        ? addressMap.publishedSize(function)
+        : rebuiltSymbol.size();
+  }
+
+  static void checkUnwindTables(PublishedToRebuiltAddressMap addressMap) {
+    var publishedFrames =
+        addressMap.publishedLibrary.unwindEntries().stream()
+            .filter(frame -> !addressMap.publishedLibrary.plt().isPltUnwindEntry(frame))
+            .iterator();
+    for (UnwindEntry rebuiltFrame : addressMap.rebuiltLibrary.unwindEntries()) {
+      if (!addressMap.rebuiltBlocks.isInPlt(rebuiltFrame.start())) {
+        Block block = addressMap.rebuiltBlocks.blockAt(rebuiltFrame.start());
+        require(
+            publishedFrames.hasNext()
+                && framesMatch(addressMap, rebuiltFrame, publishedFrames.next()),
+            UNWIND_TABLES,
+            block == null ? ".eh_frame" : block.name());
+      }
+    }
+    require(!publishedFrames.hasNext(), UNWIND_TABLES, ".eh_frame");
+  }
+
+  private static boolean framesMatch(
+      PublishedToRebuiltAddressMap addressMap,
+      UnwindEntry rebuiltFrame,
+      UnwindEntry publishedFrame) {
+    long lastByteOffset = Math.max(0, rebuiltFrame.size() - 1);
+    Block function = addressMap.rebuiltBlocks.functions.get(rebuiltFrame.start());
+    // For a function with changed instructions, the equivalence proof has already compared the
+    // unwind rules, so only the start address is checked.
+    boolean coversSameCode =
+        (function != null && addressMap.rewrittenFunctionSizes.containsKey(function))
+            ? Objects.equals(
+                addressMap.addressShifts.get(function),
+                publishedFrame.start() - rebuiltFrame.start())
+            : rebuiltFrame.size() == publishedFrame.size()
+                && rebuiltFrame.rules().equals(publishedFrame.rules())
+                && addressMap.addressesCorrespond(0, rebuiltFrame.start(), publishedFrame.start())
+                && addressMap.addressesCorrespond(
+                    0,
+                    rebuiltFrame.start() + lastByteOffset,
+                    publishedFrame.start() + lastByteOffset);
+    return coversSameCode
+        && rebuiltFrame.commonInfo().rules().equals(publishedFrame.commonInfo().rules())
+        && optionalAddressesMatch(
+            addressMap,
+            rebuiltFrame.exceptionTableAddress(),
+            publishedFrame.exceptionTableAddress())
+        && optionalAddressesMatch(
+            addressMap,
+            rebuiltFrame.commonInfo().personalityAddress(),
+            publishedFrame.commonInfo().personalityAddress());
+  }
+
+  private static boolean optionalAddressesMatch(
+      PublishedToRebuiltAddressMap addressMap, long rebuiltAddress, long publishedAddress) {
+    return rebuiltAddress == 0
+        ? publishedAddress == 0
+        : addressMap.addressesCorrespond(0, rebuiltAddress, publishedAddress);
+  }
+}

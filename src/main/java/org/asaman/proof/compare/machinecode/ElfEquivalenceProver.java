@@ -1,0 +1,223 @@
+package org.asaman.proof.compare.machinecode;
+
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.FUNCTIONS;
+import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.jspecify.annotations.Nullable;
+
+/// Proves that a published x86-64 shared library is equivalent to a rebuilt one, although its code
+/// and data may lie at different addresses.
+///
+/// The rebuilt file supplies the function boundaries, so it must keep its symbols and be linked
+/// with `--emit-relocs`. Each check accounts for some bytes of the published file, and only padding
+/// may remain. See docs/machine-code.md for what the proof covers.
+public final class ElfEquivalenceProver {
+  private static final int MAX_DISASSEMBLY_DIFFS = 50;
+  private static final int MAX_REPORTED_FUNCTION_NAMES = 10_000;
+
+  private final PublishedToRebuiltAddressMap addressMap;
+
+  /// The libraries that auditwheel bundled into the wheel; empty if the published file links to
+  /// none of them.
+  private final AuditwheelBundledLibraries bundledLibraries;
+
+  private final ElfMemoryImage publishedImage;
+  private final ElfMemoryImage rebuiltImage;
+  private final Set<Block> differingDataBlocks = new HashSet<>();
+  private final List<ElfEquivalenceResult.FunctionDiff> differingFunctions = new ArrayList<>();
+  private @Nullable ElfProofFailedException failure;
+  private int equalFunctionCount;
+
+  private ElfEquivalenceProver(
+      PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
+    this.addressMap = addressMap;
+    this.bundledLibraries = bundledLibraries;
+    publishedImage = addressMap.publishedLibrary.image();
+    rebuiltImage = addressMap.rebuiltLibrary.image();
+  }
+
+  /// Compares a published ELF file with its rebuild. A malformed file is reported in the result and
+  /// never causes an exception.
+  public static ElfEquivalenceResult compare(byte[] publishedBytes, byte[] rebuiltBytes) {
+    return compare(publishedBytes, rebuiltBytes, AuditwheelBundledLibraries.NONE);
+  }
+
+  /// Compares a published ELF file with its rebuild, and allows the changes that auditwheel makes
+  /// to link the file to `bundledLibraries`.
+  public static ElfEquivalenceResult compare(
+      byte[] publishedBytes, byte[] rebuiltBytes, AuditwheelBundledLibraries bundledLibraries) {
+    try {
+      ElfSharedLibrary publishedLibrary =
+          ElfSharedLibrary.read(publishedBytes, PublishedOrRebuilt.PUBLISHED);
+      ElfSharedLibrary rebuiltLibrary =
+          ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuilt.REBUILT);
+      return new ElfEquivalenceProver(
+              ElfProofFailedException.attributeFailureTo(
+                  PublishedOrRebuilt.REBUILT,
+                  () -> new PublishedToRebuiltAddressMap(publishedLibrary, rebuiltLibrary)),
+              publishedLibrary.dynamicSection().neededLibraries.stream()
+                      .anyMatch(bundledLibraries.fileNames()::contains)
+                  ? bundledLibraries
+                  : AuditwheelBundledLibraries.NONE)
+          .runAllChecks();
+    } catch (ElfProofFailedException e) {
+      return new ElfEquivalenceResult(e.reason, e.location, e.side, 0, 0, 0, List.of(), List.of());
+    }
+  }
+
+  private ElfEquivalenceResult runAllChecks() {
+    List<RebuiltX86FunctionLayout> functions = addressMap.functions;
+    // The proof fails if the rebuilt file lacks link-time relocations. Continue anyway, so that the
+    // report can count and list the differing functions.
+    runCheck(() ->
+        require(
+            !addressMap.rebuiltBlocks.linkTimeRelocations.isEmpty(),
+            ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE,
+            ""));
+    runCheck(() -> ElfProgramHeaderComparer.checkHeaderTableAndNotes(addressMap));
+    var publishedSymbols = ElfSectionsAndSymbols.readFunctionSymbols(publishedImage);
+    var addressGuesser = new ElfBlockAddressGuesser(addressMap, functions, publishedSymbols);
+    runCheck(() ->
+        ElfChangedFunctionProver.proveAll(
+            addressMap,
+            functions.stream().filter(function -> !matchesPublishedFunction(function)).toList()));
+    var dataComparer = new ElfDataSectionComparer(addressMap);
+    for (Block block : addressMap.rebuiltBlocks.dataBlocks.values()) {
+      differingDataBlocks.add(block);
+      runCheck(() -> {
+        dataComparer.checkSection(block);
+        differingDataBlocks.remove(block);
+      });
+    }
+    functions.forEach(function -> runCheck(() -> checkFunction(function, addressGuesser)));
+    runCheck(() -> ElfFunctionLayoutComparer.check(addressMap));
+    runCheck(() -> ElfDynamicLinkingComparer.checkDynamicSections(addressMap, bundledLibraries));
+    runCheck(() -> ElfDynamicLinkingComparer.checkSymbols(addressMap));
+    runCheck(() -> ElfDynamicLinkingComparer.checkUnwindTables(addressMap));
+    runCheck(() -> ElfProgramHeaderComparer.checkSegments(addressMap));
+    runCheck(() -> addressMap.publishedLibrary.relocations().checkAllUsed());
+    runCheck(
+        () -> ElfPaddingValidator.checkUnaccountedBytes(publishedImage, findPatchelfRegionStart()));
+    return failure == null
+        ? new ElfEquivalenceResult(
+            null,
+            "",
+            null,
+            equalFunctionCount,
+            addressMap.rewrittenFunctionSizes.size(),
+            functions.size(),
+            List.of(),
+            List.of())
+        : new ElfEquivalenceResult(
+            failure.reason,
+            failure.location,
+            failure.side,
+            equalFunctionCount,
+            addressMap.rewrittenFunctionSizes.size(),
+            functions.size(),
+            List.copyOf(differingFunctions),
+            findPublishedOnlyFunctions(publishedSymbols));
+  }
+
+  /// Returns the end address of the published file's code and data, after which patchelf may have
+  /// appended segments. Returns empty if no libraries are bundled.
+  private OptionalLong findPatchelfRegionStart() {
+    return bundledLibraries.isEmpty()
+        ? OptionalLong.empty()
+        : addressMap.addressShifts.entrySet().stream()
+            .mapToLong(blockShift -> blockShift.getKey().end() + blockShift.getValue())
+            .max();
+  }
+
+  /// Runs a check and catches its failure, so that later checks can still count the equal
+  /// functions. Of several failures, keeps the one with the highest-priority cause.
+  private void runCheck(Runnable check) {
+    try {
+      check.run();
+    } catch (ElfProofFailedException e) {
+      if (failure == null || e.reason.compareTo(failure.reason) < 0) {
+        failure = e;
+      }
+    }
+  }
+
+  private boolean matchesPublishedFunction(RebuiltX86FunctionLayout function) {
+    long shift = addressMap.addressShifts.getOrDefault(function.block(), -function.block().end());
+    return function.matchesBytesAt(rebuiltImage, publishedImage, function.block().start() + shift)
+        && findMismatchedReferences(function, shift).findAny().isEmpty();
+  }
+
+  private Stream<Reference> findMismatchedReferences(
+      RebuiltX86FunctionLayout function, long shift) {
+    return function.references().stream()
+        .filter(reference ->
+            !addressMap.addressesCorrespond(
+                reference.operandAddress(),
+                reference.target(),
+                addressMap.readPublishedTarget(reference, shift)));
+  }
+
+  private void checkFunction(
+      RebuiltX86FunctionLayout function, ElfBlockAddressGuesser addressGuesser) {
+    Block block = function.block();
+    long shift = addressMap.addressShifts.getOrDefault(block, -block.end());
+    long publishedStart = block.start() + shift;
+    if (addressMap.rewrittenFunctionSizes.containsKey(block)) {
+      equalFunctionCount++;
+      publishedImage.markAccounted(publishedStart, addressMap.publishedSize(block));
+      return;
+    }
+    boolean hasSameBytes = function.matchesBytesAt(rebuiltImage, publishedImage, publishedStart);
+    Set<Integer> mismatchedOperands = new HashSet<>();
+    if (hasSameBytes) {
+      // Ignore references to differing data sections. Those sections already fail the proof, so the
+      // functions that use them need not be reported too.
+      findMismatchedReferences(function, shift)
+          .filter(reference ->
+              !differingDataBlocks.contains(
+                  addressMap.findTargetBlock(reference.operandAddress(), reference.target())))
+          .forEach(reference -> mismatchedOperands.add(reference.operandAddress()));
+    }
+    if (!hasSameBytes || !mismatchedOperands.isEmpty()) {
+      if (differingFunctions.size() < MAX_DISASSEMBLY_DIFFS) {
+        long size =
+            hasSameBytes
+                ? block.size()
+                : addressGuesser.publishedFunctionSizes.getOrDefault(publishedStart, block.size());
+        differingFunctions.add(
+            new ElfEquivalenceResult.FunctionDiff(
+                block.name(),
+                SideBySideDisassemblyFormatter.formatDiff(
+                    addressMap, block, publishedStart, size, mismatchedOperands)));
+      }
+      throw new ElfProofFailedException(FUNCTIONS, block.name());
+    }
+    equalFunctionCount++;
+    publishedImage.markAccounted(publishedStart, block.size());
+  }
+
+  private List<String> findPublishedOnlyFunctions(
+      List<ElfSectionsAndSymbols.SymbolEntry> publishedSymbols) {
+    Set<String> rebuiltNames = new HashSet<>();
+    addressMap.rebuiltBlocks.sections.symbols().stream()
+        .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
+        .forEach(
+            symbol -> rebuiltNames.add(ElfBlockAddressGuesser.stripRustcHashes(symbol.name())));
+    return publishedSymbols.stream()
+        .filter(symbol -> !publishedImage.accountedBytes.get((int) symbol.start()))
+        .map(ElfSectionsAndSymbols.SymbolEntry::name)
+        .filter(name -> !rebuiltNames.contains(ElfBlockAddressGuesser.stripRustcHashes(name)))
+        .distinct()
+        .sorted()
+        .limit(MAX_REPORTED_FUNCTION_NAMES)
+        .toList();
+  }
+}

@@ -1,0 +1,122 @@
+package org.asaman.proof.compare.machinecode;
+
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
+import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
+
+import java.util.Objects;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+
+/// Checks that the functions have the same order, alignment and spacing in the published and the
+/// rebuilt ELF file. Also checks that a function that runs past its end reaches the same code in
+/// both.
+final class ElfFunctionLayoutComparer {
+  private static final int WIDE_ALIGNMENT_BYTES = 32;
+
+  private ElfFunctionLayoutComparer() {}
+
+  static void check(PublishedToRebuiltAddressMap addressMap) {
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    boolean hasWideAlignment =
+        addressMap.rebuiltBlocks.sections.headers().stream()
+            .anyMatch(
+                header -> header.isExecutable() && header.alignment() >= WIDE_ALIGNMENT_BYTES);
+    long previousEnd = 0;
+    long previousShift = 0;
+    boolean wasPreviousResized = false;
+    for (RebuiltX86FunctionLayout function : addressMap.functions) {
+      Block block = function.block();
+      long shift = addressMap.addressShifts.getOrDefault(block, -block.end());
+      String location = "position of " + block.name();
+      require(
+          block.start() + shift >= previousEnd + previousShift
+              && shift % block.alignment() == 0
+              && addressMap
+                  .publishedLibrary
+                  .image()
+                  .isMapped(
+                      block.start() + shift,
+                      addressMap.publishedSize(block),
+                      ElfMemoryImage.EXECUTE),
+          LINKING,
+          location);
+      // Adjacent functions must normally keep their distance, because assembly code can use that
+      // distance as a constant.
+      boolean isRealigned =
+          hasWideAlignment
+              && block.start() % WIDE_ALIGNMENT_BYTES == 0
+              && shift % WIDE_ALIGNMENT_BYTES == 0;
+      require(
+          shift == previousShift
+              || isRealigned
+              || wasPreviousResized
+              || !isOnlyPadding(rebuiltImage, previousEnd, block.start()),
+          LINKING,
+          location);
+      if (!addressMap.rewrittenFunctionSizes.containsKey(block)) {
+        checkNeighbours(addressMap, function, shift, location);
+      }
+      wasPreviousResized = addressMap.publishedSize(block) != block.size();
+      previousEnd = block.end();
+      previousShift = shift + addressMap.publishedSize(block) - block.size();
+    }
+  }
+
+  private static void checkNeighbours(
+      PublishedToRebuiltAddressMap addressMap,
+      RebuiltX86FunctionLayout function,
+      long shift,
+      String location) {
+    for (Reference reference : function.references()) {
+      // A reference to a function in the same source file has no relocation, because the assembler
+      // resolves it. Its offset may still change if a function was resized.
+      boolean mayTargetMovedFunction =
+          !addressMap.rewrittenFunctionSizes.isEmpty()
+              && addressMap.rebuiltBlocks.functions.containsKey(reference.target());
+      require(
+          mayTargetMovedFunction
+              || addressMap.rebuiltBlocks.linkTimeRelocations.containsKey(
+                  (long) reference.operandAddress())
+              || addressMap.readPublishedTarget(reference, shift) == reference.target() + shift,
+          LINKING,
+          location);
+    }
+    require(
+        function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.STOPS
+            || fallsThroughToSameCode(addressMap, function, shift),
+        LINKING,
+        "end of " + function.block().name());
+  }
+
+  private static boolean isOnlyPadding(ElfMemoryImage image, long from, long to) {
+    return image.isMapped(from, to - from, ElfMemoryImage.EXECUTE)
+        && ElfPaddingValidator.skipPadding(image, from, to) == to;
+  }
+
+  private static boolean fallsThroughToSameCode(
+      PublishedToRebuiltAddressMap addressMap, RebuiltX86FunctionLayout function, long shift) {
+    ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
+    ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
+    long rebuiltNextAddress = ElfPaddingValidator.skipNops(rebuiltImage, function.block().end());
+    long publishedNextAddress =
+        ElfPaddingValidator.skipNops(publishedImage, function.block().end() + shift);
+    if (addressMap.rebuiltBlocks.functions.containsKey(rebuiltNextAddress)) {
+      Block nextFunction = addressMap.rebuiltBlocks.functions.get(rebuiltNextAddress);
+      return (function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.CALLS
+              && addressMap.rewrittenFunctionSizes.containsKey(nextFunction))
+          ? Objects.equals(
+              addressMap.addressShifts.get(nextFunction), publishedNextAddress - rebuiltNextAddress)
+          : addressMap.addressesCorrespond(0, rebuiltNextAddress, publishedNextAddress);
+    }
+    // After a final `call`, any variant of the C runtime's startup code may follow. A compiler ends
+    // a function with a call only if that call never returns.
+    return isTrap(rebuiltImage, rebuiltNextAddress)
+        ? isTrap(publishedImage, publishedNextAddress)
+        : function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.CALLS;
+  }
+
+  private static boolean isTrap(ElfMemoryImage image, long address) {
+    return image.isMapped(address, 1, ElfMemoryImage.EXECUTE)
+        && image.readUnsigned(address, 1) == 0xcc;
+  }
+}

@@ -1,0 +1,162 @@
+package org.asaman.proof.compare.machinecode;
+
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
+import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalLong;
+import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
+
+/// Checks that the bytes of an ELF file that belong to no known function, table or data section are
+/// only padding.
+final class ElfPaddingValidator {
+  private static final List<byte[]> NOP_ENCODINGS =
+      Arrays.stream(
+              "90 0f1f00 0f1f4000 0f1f440000 0f1f8000000000 0f1f840000000000 2e0f1f840000000000"
+                  .split(" "))
+          .map(HexFormat.of()::parseHex)
+          .toList();
+
+  private ElfPaddingValidator() {}
+
+  /// Returns the length in bytes of the standard NOP instruction at `address`, or 0 if there is
+  /// none.
+  static int nopLengthAt(ElfMemoryImage image, long address, long end) {
+    long position = address;
+    while (position < end && position < address + 6 && image.readUnsigned(position, 1) == 0x66) {
+      position++;
+    }
+    int fileOffset = image.toFileOffset(position, end - position);
+    for (byte[] encoding : NOP_ENCODINGS) {
+      if (position + encoding.length <= end
+          && Arrays.equals(
+              encoding,
+              0,
+              encoding.length,
+              image.fileBytes,
+              fileOffset,
+              fileOffset + encoding.length)) {
+        return (int) (position - address) + encoding.length;
+      }
+    }
+    return 0;
+  }
+
+  /// Returns the length of the zero byte, `int3` or NOP instruction at `address`, or 0 if no such
+  /// padding is there.
+  static int paddingLengthAt(ElfMemoryImage image, long address, long end) {
+    long firstByte = image.readUnsigned(address, 1);
+    return firstByte == 0 || firstByte == 0xcc ? 1 : nopLengthAt(image, address, end);
+  }
+
+  /// Returns the first address at or after `address` that does not hold padding, or `end` if the
+  /// whole range is padding.
+  static long skipPadding(ElfMemoryImage image, long address, long end) {
+    long position = address;
+    while (position < end) {
+      int length = paddingLengthAt(image, position, end);
+      if (length == 0) {
+        break;
+      }
+      position += length;
+    }
+    return position;
+  }
+
+  static long skipNops(ElfMemoryImage image, long address) {
+    long end = image.requireLoadSegment(address - 1, 1).end();
+    long position = address;
+    int length;
+    do {
+      length = nopLengthAt(image, position, end);
+      position += length;
+    } while (length > 0);
+    return position;
+  }
+
+  /// Returns true if the padding after a rebuilt and a published function is identical, or consists
+  /// of NOPs of the same total length.
+  static boolean hasEquivalentPadding(
+      ElfMemoryImage rebuiltImage,
+      long rebuiltEnd,
+      ElfMemoryImage publishedImage,
+      long publishedEnd) {
+    long length =
+        skipPadding(
+                rebuiltImage, rebuiltEnd, rebuiltImage.requireLoadSegment(rebuiltEnd - 1, 1).end())
+            - rebuiltEnd;
+    return publishedImage.isMapped(publishedEnd, length, ElfMemoryImage.EXECUTE)
+        && (rebuiltImage
+                .readHex(rebuiltEnd, length)
+                .equals(publishedImage.readHex(publishedEnd, length))
+            || (skipNops(rebuiltImage, rebuiltEnd) == rebuiltEnd + length
+                && skipNops(publishedImage, publishedEnd) == publishedEnd + length));
+  }
+
+  /// Throws unless the loaded bytes that no other check has accounted for are padding.
+  ///
+  /// @param patchelfRegionStart present if patchelf modified the file. The `X` or `Z` bytes that
+  ///   patchelf writes over moved tables are then allowed. Writable segments after this address are
+  ///   skipped, because patchelf leaves unused section headers there.
+  static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
+    for (Segment segment : image.loadSegments) {
+      if (segment.start() > patchelfRegionStart.orElse(Long.MAX_VALUE)
+          && (segment.flags() & ElfMemoryImage.WRITE) != 0) {
+        continue;
+      }
+      long end = segment.start() + segment.fileSize();
+      String allowedFillBytes =
+          patchelfRegionStart.isPresent() && (segment.flags() & ElfMemoryImage.EXECUTE) == 0
+              ? "\0XZ"
+              : "\0";
+      long position = image.accountedBytes.nextClearBit((int) segment.start());
+      while (position < end) {
+        int nextAccountedAddress = image.accountedBytes.nextSetBit((int) position);
+        long gapEnd = nextAccountedAddress < 0 ? end : Math.min(nextAccountedAddress, end);
+        if ((segment.flags() & ElfMemoryImage.EXECUTE) != 0) {
+          position = skipPadding(image, position, gapEnd);
+        }
+        while (position < gapEnd
+            && allowedFillBytes.indexOf((int) image.readUnsigned(position, 1)) >= 0) {
+          position++;
+        }
+        require(position == gapEnd, UNEXPLAINED_BYTES, "0x" + Long.toHexString(position));
+        position = image.accountedBytes.nextClearBit((int) gapEnd);
+      }
+      if ((segment.flags() & ElfMemoryImage.WRITE) == 0) {
+        long segmentEndOffset = segment.fileOffset() + segment.fileSize();
+        checkPageMargin(
+            image,
+            segment.fileOffset() & -ElfMemoryImage.PAGE_BYTES,
+            segment.fileOffset(),
+            segment);
+        checkPageMargin(
+            image,
+            segmentEndOffset,
+            Math.min(ElfMemoryImage.roundUpToPage(segmentEndOffset), image.fileBytes.length),
+            segment);
+      }
+    }
+  }
+
+  /// Checks that the file bytes between a segment and a page boundary are padding or belong to
+  /// another segment. The loader maps whole pages, so these bytes end up in memory too.
+  private static void checkPageMargin(
+      ElfMemoryImage image, long startOffset, long endOffset, Segment adjacentSegment) {
+    for (long position = startOffset; position < endOffset; position++) {
+      long offset = position;
+      long value = image.readAtOffset(position, 1);
+      require(
+          value == 0
+              || (value == 0xcc && (adjacentSegment.flags() & ElfMemoryImage.EXECUTE) != 0)
+              || image.loadSegments.stream()
+                  .anyMatch(segment ->
+                      offset >= segment.fileOffset()
+                          && offset < segment.fileOffset() + segment.fileSize()),
+          UNEXPLAINED_BYTES,
+          "the rest of a page");
+    }
+  }
+}

@@ -1,0 +1,289 @@
+package org.asaman.proof.compare.machinecode;
+
+import com.github.icedland.iced.x86.ConditionCode;
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.OpKind;
+import com.github.icedland.iced.x86.Register;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import com.github.icedland.iced.x86.info.OpAccess;
+import com.github.icedland.iced.x86.info.UsedRegister;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.function.X86RegisterBitmasks;
+import org.jspecify.annotations.Nullable;
+
+/// Detects rebuilt code that does arithmetic on a function's address, such as adding an offset to
+/// it. If the published function has different instructions, the computed address could lead to
+/// code that was never verified.
+final class FunctionPointerArithmeticDetector {
+  private static final int MAX_STEPS = 2_000_000;
+
+  /// The number of bytes at the start of an array that are searched for function pointers. If a
+  /// pointer is found there, every element of the array is assumed to hold one.
+  private static final int ARRAY_SCAN_BYTES = 64;
+
+  private static final Set<Integer> ADDITIVE_MNEMONICS =
+      Set.of(Mnemonic.ADD, Mnemonic.SUB, Mnemonic.LEA, Mnemonic.INC, Mnemonic.DEC);
+  private static final Set<Integer> OTHER_ARITHMETIC_MNEMONICS =
+      Set.of(
+          Mnemonic.NEG,
+          Mnemonic.NOT,
+          Mnemonic.ADC,
+          Mnemonic.SBB,
+          Mnemonic.XOR,
+          Mnemonic.AND,
+          Mnemonic.IMUL,
+          Mnemonic.SHL,
+          Mnemonic.SHR,
+          Mnemonic.SAR,
+          Mnemonic.XADD);
+
+  /// A location that holds a value: the register itself if `offset` is null, and otherwise the
+  /// memory at `register + offset`.
+  private record ValueLocation(int register, @Nullable Long offset) {}
+
+  /// Records that `location` holds a function pointer just before the instruction at
+  /// `instructionAddress` runs.
+  private record TrackedPointer(long instructionAddress, ValueLocation location) {}
+
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
+  private final Deque<TrackedPointer> worklist = new ArrayDeque<>();
+
+  /// Maps the address of each global variable or function to the instructions that refer to it.
+  private final Map<Long, List<Instruction>> referrersByAddress = new HashMap<>();
+
+  private FunctionPointerArithmeticDetector(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+  }
+
+  static boolean hasPointerArithmetic(PublishedToRebuiltAddressMap addressMap) {
+    FunctionPointerArithmeticDetector detector = new FunctionPointerArithmeticDetector(addressMap);
+    return addressMap.functions.stream()
+            .map(RebuiltX86FunctionLayout::block)
+            .anyMatch(detector::scanFunction)
+        || detector.tracePointers();
+  }
+
+  /// Queues each function pointer that `function` loads for [#tracePointers]. Returns true if the
+  /// function evidently reads code bytes or computes a code address, so that no tracing is needed.
+  private boolean scanFunction(Block function) {
+    List<Instruction> instructions =
+        RebuiltX86FunctionLayout.decodeInstructions(
+            addressMap.rebuiltLibrary.image(), function.start(), function.size());
+    for (Instruction instruction : instructions) {
+      long operandAddress =
+          instruction.isIPRelativeMemoryOperand() ? instruction.ipRelativeMemoryAddress() : 0;
+      long referencedAddress =
+          instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+              ? instruction.getNearBranchTarget()
+              : operandAddress;
+      if (operandAddress != 0
+          || addressMap.rebuiltBlocks.functions.containsKey(referencedAddress)) {
+        referrersByAddress
+            .computeIfAbsent(referencedAddress, _ -> new ArrayList<>())
+            .add(instruction);
+      }
+      if (instruction.getMnemonic() == Mnemonic.LEA) {
+        if (isCode(operandAddress)) {
+          worklist.add(
+              new TrackedPointer(instruction.getNextIP(), operandLocation(instruction, 0)));
+        }
+        for (long offset = 0;
+            operandAddress != 0 && offset < ARRAY_SCAN_BYTES;
+            offset += Long.BYTES) {
+          if (pointsToCode(operandAddress + offset)) {
+            worklist.add(
+                new TrackedPointer(
+                    instruction.getNextIP(),
+                    new ValueLocation(instruction.getOp0Register(), offset)));
+          }
+        }
+      } else if (isCode(operandAddress) || manipulatesReturnAddress(instruction, function)) {
+        return true;
+      } else if (pointsToCode(operandAddress)) {
+        worklist.add(
+            new TrackedPointer(
+                instruction.getIP(), new ValueLocation(Register.RIP, operandAddress)));
+      }
+    }
+    return branchesToComputedAddress(instructions, !addressMap.jumpTablesOf(function).isEmpty());
+  }
+
+  /// Returns true for a call into the middle of the calling function, as in a retpoline, and for a
+  /// `ret` that pops extra bytes.
+  private static boolean manipulatesReturnAddress(Instruction instruction, Block function) {
+    return instruction.isCallNear()
+        ? instruction.getNearBranchTarget() > function.start()
+            && instruction.getNearBranchTarget() < function.end()
+        : instruction.getMnemonic() == Mnemonic.RET && instruction.getOpCount() > 0;
+  }
+
+  private boolean branchesToComputedAddress(List<Instruction> instructions, boolean hasJumpTable) {
+    Set<Integer> registersHoldingSums = new HashSet<>();
+    for (Instruction instruction : instructions) {
+      if (registersHoldingSums.contains(instruction.getOp0Register())
+          && (instruction.isCallNearIndirect()
+              || (instruction.isJmpNearIndirect() && !hasJumpTable))) {
+        return true;
+      }
+      boolean isAddress =
+          instruction.getMnemonic() == Mnemonic.LEA && instruction.isIPRelativeMemoryOperand();
+      boolean isSum =
+          isMove(instruction)
+              ? registersHoldingSums.contains(instruction.getOp1Register())
+              : ADDITIVE_MNEMONICS.contains(instruction.getMnemonic()) && !isAddress;
+      registersHoldingSums.removeIf(register ->
+          RebuiltX86FunctionLayout.ControlFlow.of(instruction)
+                  != RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
+              || overwritesRegister(instruction, register));
+      if (isSum && Register.isGPR64(instruction.getOp0Register())) {
+        registersHoldingSums.add(instruction.getOp0Register());
+      }
+    }
+    return false;
+  }
+
+  private boolean isCode(long address) {
+    Block block = addressMap.rebuiltBlocks.blockAt(address);
+    return block != null && block.isCode();
+  }
+
+  private boolean pointsToCode(long address) {
+    ElfRelocationTable.Relocation relocation =
+        addressMap.rebuiltLibrary.relocations().entriesByAddress.get(address);
+    return relocation != null
+        && !relocation.symbol().isThreadLocal()
+        && isCode(relocation.symbol().value() + relocation.addend());
+  }
+
+  /// Traces the queued function pointers through moves, jumps, calls and returns. Returns true if
+  /// an instruction does arithmetic on a pointer or reads the code it points to, or if the search
+  /// exceeds [#MAX_STEPS].
+  private boolean tracePointers() {
+    Set<TrackedPointer> seen = new HashSet<>();
+    while (!worklist.isEmpty()) {
+      TrackedPointer pointer = worklist.pop();
+      Block block = addressMap.rebuiltBlocks.blockAt(pointer.instructionAddress);
+      if (block == null
+          || !block.isCode()
+          || pointer.instructionAddress == block.end()
+          || !seen.add(pointer)) {
+        continue;
+      }
+      Instruction instruction =
+          RebuiltX86FunctionLayout.createDecoder(
+                  addressMap.rebuiltLibrary.image(),
+                  pointer.instructionAddress,
+                  block.end() - pointer.instructionAddress)
+              .decode();
+      if (seen.size() > MAX_STEPS || computesWithPointer(instruction, pointer.location)) {
+        return true;
+      }
+      propagatePointer(instruction, pointer.location);
+      if (instruction.getMnemonic() == Mnemonic.RET
+          && pointer.location.equals(new ValueLocation(Register.RAX, null))) {
+        propagateToCallers(block, new HashSet<>());
+      }
+    }
+    return false;
+  }
+
+  private void propagateToCallers(Block function, Set<Block> visitedFunctions) {
+    if (!visitedFunctions.add(function)) {
+      return;
+    }
+    for (Instruction referrer : referrersByAddress.getOrDefault(function.start(), List.of())) {
+      if (referrer.isCallNear()) {
+        worklist.add(
+            new TrackedPointer(referrer.getNextIP(), new ValueLocation(Register.RAX, null)));
+      } else if (referrer.getOp0Kind() == OpKind.NEAR_BRANCH64) {
+        propagateToCallers(
+            Objects.requireNonNull(addressMap.rebuiltBlocks.blockAt(referrer.getIP())),
+            visitedFunctions);
+      }
+    }
+  }
+
+  private boolean computesWithPointer(Instruction instruction, ValueLocation location) {
+    boolean isAddress =
+        location.offset == null
+            && instruction.getMnemonic() != Mnemonic.NOP
+            && (instruction.getMemoryBase() == location.register
+                || instruction.getMemoryIndex() == location.register);
+    boolean isArithmetic =
+        instruction.getMnemonic() != Mnemonic.LEA
+            && (ADDITIVE_MNEMONICS.contains(instruction.getMnemonic())
+                || OTHER_ARITHMETIC_MNEMONICS.contains(instruction.getMnemonic()));
+    boolean isFirstOperand = location.equals(operandLocation(instruction, 0));
+    // The pointer does not count as an input if both operands are the same register, as in `xor
+    // rax, rax`, which only clears it.
+    boolean isInput =
+        location.equals(operandLocation(instruction, 1))
+            ? !isFirstOperand
+            : isFirstOperand && !overwritesRegister(instruction, location.register);
+    return isAddress || (isArithmetic && isInput);
+  }
+
+  private void propagatePointer(Instruction instruction, ValueLocation location) {
+    if (isMove(instruction) && location.equals(operandLocation(instruction, 1))) {
+      ValueLocation destination = operandLocation(instruction, 0);
+      worklist.add(new TrackedPointer(instruction.getNextIP(), destination));
+      if (destination.register == Register.RIP) {
+        referrersByAddress
+            .getOrDefault(destination.offset, List.of())
+            .forEach(referrer -> worklist.add(new TrackedPointer(referrer.getIP(), destination)));
+      }
+    }
+    RebuiltX86FunctionLayout.ControlFlow controlFlow =
+        RebuiltX86FunctionLayout.ControlFlow.of(instruction);
+    boolean isCalleeSaved =
+        X86RegisterBitmasks.contains(
+            X86RegisterBitmasks.CALLEE_SAVED, X86RegisterBitmasks.bitIndexOf(location.register));
+    if (location.register == Register.RIP
+        || overwritesRegister(instruction, location.register)
+        || (location.equals(operandLocation(instruction, 0))
+            && Set.of(OpAccess.WRITE, OpAccess.READ_WRITE)
+                .contains(infoFactory.getInfo(instruction).getOp0Access()))) {
+      return;
+    }
+    if (instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+        && (controlFlow != RebuiltX86FunctionLayout.ControlFlow.CALLS || !isCalleeSaved)) {
+      worklist.add(new TrackedPointer(instruction.getNearBranchTarget(), location));
+    }
+    if (controlFlow == RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
+        || (controlFlow == RebuiltX86FunctionLayout.ControlFlow.CALLS && isCalleeSaved)) {
+      worklist.add(new TrackedPointer(instruction.getNextIP(), location));
+    }
+  }
+
+  private static boolean isMove(Instruction instruction) {
+    return instruction.getMnemonic() == Mnemonic.MOV
+        || (instruction.getConditionCode() != ConditionCode.NONE && instruction.getOpCount() == 2);
+  }
+
+  private boolean overwritesRegister(Instruction instruction, int register) {
+    for (UsedRegister usedRegister : infoFactory.getInfo(instruction).getUsedRegisters()) {
+      if (usedRegister.getAccess() == OpAccess.WRITE
+          && Register.getFullRegister(usedRegister.getRegister()) == register) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static ValueLocation operandLocation(Instruction instruction, int operand) {
+    return instruction.getOpKind(operand) == OpKind.MEMORY
+        ? new ValueLocation(instruction.getMemoryBase(), instruction.getMemoryDisplacement64())
+        : new ValueLocation(Register.getFullRegister(instruction.getOpRegister(operand)), null);
+  }
+}

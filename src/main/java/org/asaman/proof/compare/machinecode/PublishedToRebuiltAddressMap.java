@@ -1,0 +1,296 @@
+package org.asaman.proof.compare.machinecode;
+
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
+import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether an address in the published ELF file refers to the same code or data as an
+/// address in the rebuilt file.
+final class PublishedToRebuiltAddressMap {
+  final ElfSharedLibrary publishedLibrary;
+  final ElfSharedLibrary rebuiltLibrary;
+  final ElfFunctionAndDataBlocks rebuiltBlocks;
+  final List<RebuiltX86FunctionLayout> functions;
+  private final BitSet addressesInsideNopRuns = new BitSet();
+
+  /// The published address minus the rebuilt address of each function and data section. The values
+  /// are guesses until the contents have been compared.
+  final Map<Block, Long> addressShifts = new HashMap<>();
+
+  /// The size in the published file of each function that has different instructions but was proven
+  /// to behave the same.
+  final Map<Block, Long> rewrittenFunctionSizes = new HashMap<>();
+
+  /// The addresses of the jump table entries that [ElfChangedFunctionProver] has already verified.
+  final Set<Long> verifiedJumpTableEntries = new HashSet<>();
+
+  private final Set<Long> rewrittenEntryPoints = new HashSet<>();
+
+  /// The addresses of the jump tables that are known to implement a `switch` within one function.
+  final Set<Long> switchTableAddresses = new HashSet<>();
+
+  /// The addresses that the rebuilt instructions refer to, other than as a jump or call target.
+  final Set<Long> referencedAddresses = new HashSet<>();
+
+  private final Map<Block, SortedMap<Long, List<Long>>> jumpTablesByFunction = new HashMap<>();
+
+  PublishedToRebuiltAddressMap(ElfSharedLibrary publishedLibrary, ElfSharedLibrary rebuiltLibrary) {
+    this.publishedLibrary = publishedLibrary;
+    this.rebuiltLibrary = rebuiltLibrary;
+    rebuiltBlocks = new ElfFunctionAndDataBlocks(rebuiltLibrary);
+    functions =
+        rebuiltBlocks.functions.values().stream()
+            .map(block ->
+                RebuiltX86FunctionLayout.decode(rebuiltLibrary.image(), rebuiltBlocks, block))
+            .toList();
+    functions.forEach(function ->
+        function
+            .nopRuns()
+            .forEach(nopRun ->
+                addressesInsideNopRuns.set((int) nopRun.start() + 1, (int) nopRun.end())));
+    functions.forEach(function ->
+        function.references().stream()
+            .filter(reference -> !reference.isBranch())
+            .forEach(reference -> referencedAddresses.add(reference.target())));
+    for (RebuiltX86FunctionLayout function : functions) {
+      for (Reference reference : function.references()) {
+        List<Long> jumpTargets =
+            reference.isBranch() ? List.of() : readJumpTable(reference.target());
+        if (!jumpTargets.isEmpty()) {
+          jumpTablesByFunction
+              .computeIfAbsent(function.block(), _ -> new TreeMap<>())
+              .put(reference.target(), jumpTargets);
+        }
+      }
+    }
+    jumpTablesByFunction.forEach(this::recordSwitchTables);
+  }
+
+  /// Adds the jump tables that `function` uses for a `switch` to [#switchTableAddresses]. Looks for
+  /// straight-line code that loads a table's address, adds one of its entries, and jumps to the
+  /// sum.
+  private void recordSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
+    Map<Integer, Long> tableAddressByRegister = new HashMap<>();
+    Map<Integer, Integer> baseByEntryRegister = new HashMap<>();
+    Map<Integer, Long> tableByTargetRegister = new HashMap<>();
+    for (Instruction instruction :
+        RebuiltX86FunctionLayout.decodeInstructions(
+            rebuiltLibrary.image(), function.start(), function.size())) {
+      int register = instruction.getOp0Register();
+      Long tableAddress = tableByTargetRegister.remove(register);
+      Integer baseRegister = baseByEntryRegister.remove(register);
+      tableAddressByRegister.remove(register);
+      if (RebuiltX86FunctionLayout.ControlFlow.of(instruction)
+          != RebuiltX86FunctionLayout.ControlFlow.RUNS_ON) {
+        tableAddressByRegister.clear();
+        tableByTargetRegister.clear();
+      }
+      if (instruction.isJmpNearIndirect()
+          && tableAddress != null
+          && jumpTables.containsKey(tableAddress)) {
+        if (jumpTables.get(tableAddress).stream()
+            .filter(target -> target != function.end())
+            .map(rebuiltBlocks::blockAt)
+            .allMatch(block -> block != null && (block.equals(function) || block.isCold()))) {
+          switchTableAddresses.add(tableAddress);
+        }
+      } else if (instruction.getMnemonic() == Mnemonic.LEA
+          && instruction.isIPRelativeMemoryOperand()) {
+        tableAddressByRegister.put(register, instruction.ipRelativeMemoryAddress());
+      } else if (instruction.getMnemonic() == Mnemonic.MOVSXD
+          && instruction.getMemoryIndexScale() == 4) {
+        baseByEntryRegister.put(register, instruction.getMemoryBase());
+      } else if (instruction.getMnemonic() == Mnemonic.ADD
+          && baseRegister != null
+          && baseRegister == instruction.getOp1Register()
+          && tableAddressByRegister.containsKey(instruction.getOp1Register())) {
+        tableByTargetRegister.put(
+            register, tableAddressByRegister.get(instruction.getOp1Register()));
+      }
+    }
+  }
+
+  /// Returns the target addresses of the jump table at `start` in the rebuilt file, or an empty
+  /// list if no jump table starts there.
+  private List<Long> readJumpTable(long start) {
+    List<Long> targets = new ArrayList<>();
+    for (long entryAddress = start;
+        (entryAddress == start || !referencedAddresses.contains(entryAddress))
+            && rebuiltBlocks.holdsRelativeOffset(entryAddress);
+        entryAddress += 4) {
+      targets.add(start + rebuiltLibrary.image().readSigned(entryAddress, 4));
+    }
+    return targets.stream()
+            .allMatch(target -> rebuiltLibrary.image().isMapped(target, 1, ElfMemoryImage.EXECUTE))
+        ? targets
+        : List.of();
+  }
+
+  /// Returns the jump tables that a rebuilt function refers to, as a map from table address to
+  /// target addresses.
+  SortedMap<Long, List<Long>> jumpTablesOf(Block function) {
+    return jumpTablesByFunction.getOrDefault(function, Collections.emptySortedMap());
+  }
+
+  void recordRewrittenFunction(
+      Block entryBlock, Map<Block, Long> publishedSizes, Map<Long, List<Long>> jumpTables) {
+    rewrittenEntryPoints.add(entryBlock.start());
+    rewrittenFunctionSizes.putAll(publishedSizes);
+    jumpTables.forEach((start, targets) ->
+        LongStream.range(0, targets.size())
+            .forEach(i -> verifiedJumpTableEntries.add(start + 4 * i)));
+  }
+
+  /// Returns the size in bytes of the function in the published file.
+  long publishedSize(Block function) {
+    return rewrittenFunctionSizes.getOrDefault(function, function.size());
+  }
+
+  /// Returns the address that an instruction's operand refers to in the published file.
+  ///
+  /// @param reference the operand in the rebuilt file
+  /// @param shift the published address minus the rebuilt address of the function that contains the
+  ///   operand
+  long readPublishedTarget(Reference reference, long shift) {
+    return reference.target()
+        + shift
+        + publishedLibrary
+            .image()
+            .readSigned(reference.operandAddress() + shift, reference.widthBytes())
+        - rebuiltLibrary.image().readSigned(reference.operandAddress(), reference.widthBytes());
+  }
+
+  /// Returns the function or data section that `rebuiltAddress` points to. Returns null for other
+  /// targets, such as the PLT, the GOT or C runtime startup code.
+  ///
+  /// @param referenceAddress the location of the pointer or operand that refers to `rebuiltAddress`
+  @Nullable Block findTargetBlock(long referenceAddress, long rebuiltAddress) {
+    Block symbolBlock =
+        rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(referenceAddress));
+    if (symbolBlock != null) {
+      return symbolBlock;
+    }
+    return rebuiltBlocks.isInGot(rebuiltAddress)
+            || rebuiltBlocks.isInPlt(rebuiltAddress)
+            || rebuiltLibrary.startupCode().rolesByAddress.containsKey(rebuiltAddress)
+        ? null
+        : rebuiltBlocks.blockAt(rebuiltAddress);
+  }
+
+  /// Returns true if `rebuiltAddress` and `publishedAddress` refer to the same code or data.
+  ///
+  /// @param referenceAddress the location of the pointer or operand that refers to
+  ///   `rebuiltAddress`, or 0 if the address comes from ELF metadata
+  boolean addressesCorrespond(long referenceAddress, long rebuiltAddress, long publishedAddress) {
+    Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbol.get(rebuiltAddress);
+    if (blockEndingAtAddress != null
+        && rebuiltBlocks.findTargetDataBlock(
+                rebuiltBlocks.linkTimeRelocations.get(referenceAddress))
+            == null
+        && !Objects.equals(
+            addressShifts.get(blockEndingAtAddress), publishedAddress - rebuiltAddress)) {
+      return false;
+    }
+    Block block = findTargetBlock(referenceAddress, rebuiltAddress);
+    if (block != null
+        && rewrittenFunctionSizes.containsKey(block)
+        && !rewrittenEntryPoints.contains(rebuiltAddress)) {
+      return false;
+    }
+    if (block != null) {
+      return Objects.equals(addressShifts.get(block), publishedAddress - rebuiltAddress)
+          && (block.isCode()
+              ? paddingMatches(block, rebuiltAddress, publishedAddress)
+              : !rebuiltBlocks.isStartupPadding(rebuiltAddress));
+    }
+    if (rebuiltBlocks.isInPlt(rebuiltAddress)) {
+      String symbol = rebuiltLibrary.plt().resolveStub(rebuiltAddress);
+      return symbol != null && symbol.equals(publishedLibrary.plt().resolveStub(publishedAddress));
+    }
+    if (rebuiltBlocks.isInGot(rebuiltAddress)) {
+      return !rebuiltBlocks.isInGot(referenceAddress)
+          && gotSlotsMatch(rebuiltAddress, publishedAddress);
+    }
+    CRuntimeStartupCodeDetector.StartupRole role =
+        rebuiltLibrary.startupCode().rolesByAddress.get(rebuiltAddress);
+    return role != null
+        && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
+  }
+
+  /// Returns true unless the addresses point to padding that differs between the two files. Padding
+  /// that code refers to must match, because it may really be a constant.
+  private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
+    return rebuiltAddress == function.end()
+        ? ElfPaddingValidator.hasEquivalentPadding(
+            rebuiltLibrary.image(), rebuiltAddress, publishedLibrary.image(), publishedAddress)
+        : remainingNopsMatch(rebuiltAddress, publishedAddress);
+  }
+
+  /// Returns true unless the addresses point into a run of NOPs whose remaining bytes differ
+  /// between the two files. A jump into reordered NOPs could land in the middle of an instruction.
+  private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
+    long remainingBytes =
+        addressesInsideNopRuns.nextClearBit((int) rebuiltAddress) - rebuiltAddress;
+    return remainingBytes == 0
+        || rebuiltLibrary
+            .image()
+            .readHex(rebuiltAddress, remainingBytes)
+            .equals(publishedLibrary.image().readHex(publishedAddress, remainingBytes));
+  }
+
+  private boolean gotSlotsMatch(long rebuiltAddress, long publishedAddress) {
+    Relocation relocation = rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress);
+    if (relocation == null
+        || !relocationMatches(relocation, publishedAddress)
+        || rebuiltLibrary.image().staysWritable(rebuiltAddress)
+            != publishedLibrary.image().staysWritable(publishedAddress)) {
+      return false;
+    }
+    publishedLibrary.relocations().markGotSlotUsed(publishedAddress);
+    if (relocation.type() == ElfRelocationTable.R_X86_64_DTPMOD64) {
+      // A thread-local variable takes two GOT slots: its module ID, and then its offset. Compare
+      // the second slot too.
+      Relocation offsetRelocation =
+          rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress + 8);
+      publishedLibrary.relocations().markGotSlotUsed(publishedAddress + 8);
+      return offsetRelocation != null
+          ? relocationMatches(offsetRelocation, publishedAddress + 8)
+          : !publishedLibrary.relocations().overlaps(publishedAddress + 8, 8)
+              && rebuiltLibrary.image().readUnsigned(rebuiltAddress + 8, 8)
+                  == publishedLibrary.image().readUnsigned(publishedAddress + 8, 8);
+    }
+    return true;
+  }
+
+  boolean relocationMatches(Relocation rebuiltRelocation, long publishedAddress) {
+    Relocation publishedRelocation =
+        publishedLibrary.relocations().entriesByAddress.get(publishedAddress);
+    return publishedRelocation != null
+        && rebuiltRelocation.type() == publishedRelocation.type()
+        && rebuiltRelocation
+            .symbol()
+            .versionedName()
+            .equals(publishedRelocation.symbol().versionedName())
+        && (rebuiltRelocation.type() == ElfRelocationTable.R_X86_64_RELATIVE
+            ? addressesCorrespond(
+                rebuiltRelocation.address(),
+                rebuiltRelocation.addend(),
+                publishedRelocation.addend())
+            : rebuiltRelocation.addend() == publishedRelocation.addend());
+  }
+}

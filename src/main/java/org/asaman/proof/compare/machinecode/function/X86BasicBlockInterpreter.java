@@ -1,0 +1,259 @@
+package org.asaman.proof.compare.machinecode.function;
+
+import com.github.icedland.iced.x86.Code;
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.OpKind;
+import com.github.icedland.iced.x86.Register;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// Symbolically executes an x86-64 function from a start address up to the next conditional branch,
+/// indirect jump or exit. Calls are recorded as side effects and are not followed.
+final class X86BasicBlockInterpreter {
+  /// An address at which execution can continue after the basic block, with the register state at
+  /// that point.
+  record Successor(long address, X86SymbolicRegisterState state) {}
+
+  final List<Successor> successors = new ArrayList<>();
+
+  /// The addresses of the jump tables whose entries were added to [#successors].
+  final List<Long> followedJumpTables = new ArrayList<>();
+
+  final X86InstructionInterpreter instructionInterpreter;
+  int instructionCount;
+
+  private final X86Function function;
+  private final X86CallingConventions conventions;
+  private final SymbolicExpressionInterner terms;
+  private final X86SymbolicRegisterState state;
+
+  private String lastUnwindRules = "";
+
+  X86BasicBlockInterpreter(
+      X86Function function,
+      X86CallingConventions conventions,
+      SymbolicExpressionInterner terms,
+      InstructionInfoFactory infoFactory,
+      X86SymbolicRegisterState state) {
+    this.function = function;
+    this.conventions = conventions;
+    this.terms = terms;
+    this.state = state;
+
+    this.instructionInterpreter =
+        new X86InstructionInterpreter(function, terms, infoFactory, state);
+  }
+
+  /// Symbolically executes the basic block at `startAddress`, and adds the address of each executed
+  /// instruction to `reachedAddresses`.
+  void run(long startAddress, Set<Long> reachedAddresses) {
+    for (long address = startAddress; address != 0; instructionCount++) {
+      Instruction instruction = function.instructions().get(Math.abs(address));
+      if (instruction == null || instructionCount > function.instructions().size()) {
+        throw new X86FunctionProofFailedException(
+            "it runs out of its instructions, or in a circle");
+      }
+      reachedAddresses.add(instruction.getIP());
+      address = address < 0 ? executeDirectTailCall(instruction) : executeInstruction(instruction);
+    }
+  }
+
+  /// Symbolically executes one instruction. Returns the address of the next instruction, or 0 if
+  /// the basic block ends.
+  private long executeInstruction(Instruction instruction) {
+    if (instruction.getMnemonic() == Mnemonic.NOP) {
+      return instruction.getNextIP();
+    }
+    String unwindRules = function.unwindInfoAt(instruction.getIP(), false).rules();
+    if (!unwindRules.equals(lastUnwindRules)) {
+      instructionInterpreter.events.add(terms.internOperation(unwindRules));
+      lastUnwindRules = unwindRules;
+    }
+    switch (instruction.getCode()) {
+      case Code.JMP_REL8_64, Code.JMP_REL32_64 -> {
+        return targetsSameFunction(instruction)
+            ? instruction.getNearBranchTarget()
+            : executeDirectTailCall(instruction);
+      }
+      case Code.CALL_REL32_64, Code.CALL_RM64 -> {
+        return executeCall(instruction);
+      }
+      case Code.JMP_RM64 -> executeIndirectJump(instruction);
+      case Code.RETNQ -> recordFunctionExit("return", terms.zero, conventions.returnRegisterMask());
+      case Code.UD2, Code.INT3 -> {
+        var _ =
+            instructionInterpreter.recordEvent(
+                "trap", List.of(terms.internConstant(instruction.getCode())));
+        // Execution can continue after `int3` if a signal handler returns.
+        if (instruction.getCode() == Code.INT3) {
+          return instruction.getNextIP();
+        }
+      }
+      case Code.ENDBR64 -> {
+        instructionInterpreter.events.add(terms.internOperation("endbr64"));
+        return instruction.getNextIP();
+      }
+      default -> {
+        if (!instruction.isJccShortOrNear()) {
+          instructionInterpreter.execute(instruction);
+          return instruction.getNextIP();
+        }
+        executeConditionalBranch(instruction);
+      }
+    }
+    return 0;
+  }
+
+  private boolean targetsSameFunction(Instruction branch) {
+    return function.instructions().containsKey(branch.getNearBranchTarget());
+  }
+
+  /// Records the condition of a branch and adds both outcomes to [#successors]. A jump into another
+  /// function is encoded as the negated address of the branch instruction.
+  private void executeConditionalBranch(Instruction instruction) {
+    X86FunctionProofFailedException.require(
+        instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
+    X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
+    var _ = instructionInterpreter.recordEvent("branch", List.of(condition.term()));
+    List<Long> successorAddresses =
+        List.of(
+            targetsSameFunction(instruction)
+                ? instruction.getNearBranchTarget()
+                : -instruction.getIP(),
+            instruction.getNextIP());
+    (condition.isNegated() ? successorAddresses.reversed() : successorAddresses)
+        .forEach(address -> successors.add(new Successor(address, state)));
+  }
+
+  private long executeDirectTailCall(Instruction jump) {
+    X86Function.ExternalTarget target = function.resolveTarget(jump.getIP());
+    recordTailCall(
+        terms.intern(new SymbolicExpressionInterner.Symbol(target)),
+        conventions.calleeEffectsAt(target.address()));
+    return 0;
+  }
+
+  /// Records a tail call with the values of its argument registers. Also records the return value
+  /// registers that the callee may leave unchanged, because their values reach the original caller.
+  private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
+    instructionInterpreter.events.add(readVectorArgumentCount(callee));
+    recordFunctionExit(
+        "jump",
+        target,
+        callee.readMask()
+            | (conventions.returnRegisterMask()
+                & (~callee.writeMask() | callee.maybePreservedMask())));
+  }
+
+  private void executeIndirectJump(Instruction instruction) {
+    int target = instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
+    Optional<Long> tableAddress = findJumpTable(target);
+    if (tableAddress.isPresent()) {
+      var _ = instructionInterpreter.recordEvent("switch", List.of(target));
+    } else {
+      recordTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
+    }
+    // An unrecognized indirect jump may still implement a `switch`, so in that case follow every
+    // jump table.
+    function
+        .jumpTables()
+        .forEach((address, entries) -> {
+          if (tableAddress.orElse(address).equals(address)) {
+            X86FunctionProofFailedException.require(
+                function.instructions().keySet().containsAll(entries), "a table leads out of it");
+            entries.forEach(entry -> successors.add(new Successor(entry, state)));
+            followedJumpTables.add(address);
+          }
+        });
+  }
+
+  /// Returns the address of the jump table that an indirect jump uses, if any. Recognizes the
+  /// pattern `table address + table entry` that compilers emit for a `switch`.
+  private Optional<Long> findJumpTable(int target) {
+    if (terms.getTerm(target) instanceof SymbolicExpressionInterner.Sum sum
+        && sum.summands().size() == 2) {
+      for (SymbolicExpressionInterner.Summand summand : sum.summands()) {
+        if (terms.getTerm(summand.term())
+                instanceof SymbolicExpressionInterner.Symbol(X86Function.ExternalTarget table)
+            && function.jumpTables().containsKey(table.address())) {
+          return Optional.of(table.address());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void recordFunctionExit(String eventName, int target, long registerMask) {
+    var _ =
+        instructionInterpreter.recordEvent(
+            eventName, collectEventInputs(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
+  }
+
+  private long executeCall(Instruction instruction) {
+    boolean isDirect = instruction.getCode() == Code.CALL_REL32_64;
+    X86CallingConventions.CalleeEffects callee =
+        isDirect
+            ? conventions.calleeEffectsAt(function.resolveTarget(instruction.getIP()).address())
+            : X86CallingConventions.CalleeEffects.UNKNOWN;
+    int target =
+        isDirect
+            ? terms.intern(
+                new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())))
+            : instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
+    X86Function.UnwindInfo unwindInfo = function.unwindInfoAt(instruction.getNextIP() - 1, true);
+    instructionInterpreter.events.addAll(
+        List.of(readVectorArgumentCount(callee), terms.internOperation(unwindInfo.rules())));
+    int callEvent =
+        instructionInterpreter.recordEvent(
+            "call",
+            collectEventInputs(
+                target,
+                callee.readMask()
+                    | unwindInfo.requiredRegisterMask()
+                    | 1 << X86RegisterBitmasks.RSP));
+    for (int register = 0; register <= X86RegisterBitmasks.FLAGS_INDEX; register++) {
+      if (X86RegisterBitmasks.contains(callee.writeMask(), register)) {
+        boolean mayPreserve = X86RegisterBitmasks.contains(callee.maybePreservedMask(), register);
+        state.set(
+            register,
+            terms.internOperation(
+                "after",
+                callEvent,
+                terms.internConstant(register),
+                mayPreserve ? state.get(register) : terms.zero));
+      }
+    }
+    if (unwindInfo.handlerAddress() != 0) {
+      X86SymbolicRegisterState handlerState = state.copy();
+      // Before entering an exception handler, the unwinder sets rax (0) and rdx (2), and adjusts
+      // rsp to drop pushed arguments.
+      List.of(0, 2, X86RegisterBitmasks.RSP)
+          .forEach(register ->
+              handlerState.set(
+                  register,
+                  terms.internOperation("thrown", callEvent, terms.internConstant(register))));
+      successors.add(new Successor(unwindInfo.handlerAddress(), handlerState));
+    }
+    boolean continuesAfterCall =
+        callee.mayReturn() && function.instructions().containsKey(instruction.getNextIP());
+    return continuesAfterCall ? instruction.getNextIP() : 0;
+  }
+
+  private int readVectorArgumentCount(X86CallingConventions.CalleeEffects callee) {
+    return callee.mayBeVariadic() ? state.read(Register.AL) : terms.zero;
+  }
+
+  private List<Integer> collectEventInputs(int target, long registerMask) {
+    List<Integer> inputs = new ArrayList<>(List.of(target));
+    IntStream.rangeClosed(0, X86RegisterBitmasks.FLAGS_INDEX)
+        .filter(register -> X86RegisterBitmasks.contains(registerMask, register))
+        .map(state::get)
+        .forEach(inputs::add);
+    return inputs;
+  }
+}

@@ -1,0 +1,190 @@
+package org.asaman.proof.compare.machinecode.function;
+
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Proves that a rebuilt and a published x86-64 function behave the same. Executes both
+/// symbolically in lockstep, and tracks which registers are equal on every path into each pair of
+/// basic blocks.
+public final class X86FunctionEquivalenceProver {
+  private static final int MAX_STEPS_PER_INSTRUCTION = 300;
+  private static final int MAX_BLOCK_PAIRS = 50_000;
+
+  private record BlockPair(long rebuiltAddress, long publishedAddress, int undefinedFlags) {}
+
+  private final X86Function rebuiltFunction;
+  private final X86Function publishedFunction;
+  private final X86CallingConventions conventions;
+  private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
+  private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
+
+  /// The register values of both functions on entry to each pair of basic blocks. A non-negative
+  /// element is the ID of a constant expression. Elements with the same negative number hold the
+  /// same unknown value.
+  private final Map<BlockPair, int[]> valueClassesByPair = new HashMap<>();
+
+  private final NavigableSet<BlockPair> worklist =
+      new TreeSet<>(
+          Comparator.comparingLong(BlockPair::rebuiltAddress)
+              .thenComparingLong(BlockPair::publishedAddress)
+              .thenComparingInt(BlockPair::undefinedFlags));
+  private final Set<Long> reachedRebuiltAddresses = new HashSet<>();
+  private final Set<Long> reachedPublishedAddresses = new HashSet<>();
+  private final Set<Long> followedJumpTables = new HashSet<>();
+
+  private X86FunctionEquivalenceProver(
+      X86Function rebuiltFunction,
+      X86Function publishedFunction,
+      X86CallingConventions conventions) {
+    this.rebuiltFunction = rebuiltFunction;
+    this.publishedFunction = publishedFunction;
+    this.conventions = conventions;
+  }
+
+  /// Proves that the two functions behave the same.
+  ///
+  /// @throws X86FunctionProofFailedException if the functions differ, or their equivalence cannot
+  ///   be proved
+  public static void prove(
+      X86Function rebuiltFunction,
+      X86Function publishedFunction,
+      X86CallingConventions conventions) {
+    new X86FunctionEquivalenceProver(rebuiltFunction, publishedFunction, conventions)
+        .compareAllPaths();
+  }
+
+  private void compareAllPaths() {
+    mergeIncomingState(
+        new BlockPair(rebuiltFunction.entryAddress(), publishedFunction.entryAddress(), 0),
+        IntStream.range(0, 2 * X86SymbolicRegisterState.SLOT_COUNT)
+            .map(slot -> -1 - slot % X86SymbolicRegisterState.SLOT_COUNT)
+            .toArray());
+    for (int steps = 0; !worklist.isEmpty(); ) {
+      X86FunctionProofFailedException.require(
+          steps < MAX_STEPS_PER_INSTRUCTION * rebuiltFunction.instructions().size()
+              && valueClassesByPair.size() < MAX_BLOCK_PAIRS,
+          "it is too large");
+      steps += compareBlocks(worklist.removeFirst());
+    }
+    X86FunctionProofFailedException.require(
+        areAllInstructionsReached(rebuiltFunction, reachedRebuiltAddresses)
+            && areAllInstructionsReached(publishedFunction, reachedPublishedAddresses),
+        "nothing leads to some instructions");
+    X86FunctionProofFailedException.require(
+        followedJumpTables.containsAll(rebuiltFunction.jumpTables().keySet()),
+        "no jump uses one of its tables");
+  }
+
+  private static boolean areAllInstructionsReached(
+      X86Function function, Set<Long> reachedAddresses) {
+    return function.instructions().values().stream()
+        .allMatch(instruction ->
+            instruction.getMnemonic() == Mnemonic.NOP
+                || reachedAddresses.contains(instruction.getIP()));
+  }
+
+  /// Checks that a rebuilt and a published basic block have the same side effects, and queues their
+  /// successors. Returns the work done, counted as instructions plus successors.
+  private int compareBlocks(BlockPair pair) {
+
+    X86BasicBlockInterpreter rebuiltBlock =
+        new X86BasicBlockInterpreter(
+            rebuiltFunction, conventions, terms, infoFactory, createEntryState(pair, 0));
+    X86BasicBlockInterpreter publishedBlock =
+        new X86BasicBlockInterpreter(
+            publishedFunction,
+            conventions,
+            terms,
+            infoFactory,
+            createEntryState(pair, X86SymbolicRegisterState.SLOT_COUNT));
+    rebuiltBlock.run(pair.rebuiltAddress, reachedRebuiltAddresses);
+    publishedBlock.run(pair.publishedAddress, reachedPublishedAddresses);
+    if (!rebuiltBlock.instructionInterpreter.events.equals(
+            publishedBlock.instructionInterpreter.events)
+        || rebuiltBlock.successors.size() != publishedBlock.successors.size()) {
+      throw new X86FunctionProofFailedException(
+          "they differ after 0x%x and 0x%x".formatted(pair.rebuiltAddress, pair.publishedAddress));
+    }
+    followedJumpTables.addAll(rebuiltBlock.followedJumpTables);
+    for (int i = 0; i < rebuiltBlock.successors.size(); i++) {
+      X86BasicBlockInterpreter.Successor rebuiltSuccessor = rebuiltBlock.successors.get(i);
+      X86BasicBlockInterpreter.Successor publishedSuccessor = publishedBlock.successors.get(i);
+      Map<Integer, Integer> classIds = new HashMap<>();
+      mergeIncomingState(
+          new BlockPair(
+              rebuiltSuccessor.address(),
+              publishedSuccessor.address(),
+              rebuiltSuccessor.state().undefinedFlags | publishedSuccessor.state().undefinedFlags),
+          IntStream.concat(
+                  Arrays.stream(rebuiltSuccessor.state().slots),
+                  Arrays.stream(publishedSuccessor.state().slots))
+              .map(term ->
+                  terms.isInvariant(term)
+                      ? term
+                      : classIds.computeIfAbsent(term, _ -> -1 - classIds.size()))
+              .toArray());
+    }
+    return rebuiltBlock.instructionCount
+        + publishedBlock.instructionCount
+        + rebuiltBlock.successors.size();
+  }
+
+  /// Creates the register state of one function on entry to a basic block. An unknown value that
+  /// occurs in a 32-bit register half is limited to 32 bits everywhere.
+  ///
+  /// @param firstSlot the index at which this function's registers start in the array for both
+  ///   functions
+  private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
+    int[] valueClasses = Objects.requireNonNull(valueClassesByPair.get(pair));
+    Set<Integer> halfWidthClasses =
+        IntStream.range(0, valueClasses.length)
+            .filter(slot ->
+                X86SymbolicRegisterState.isHalfRegisterSlot(
+                    slot % X86SymbolicRegisterState.SLOT_COUNT))
+            .mapToObj(slot -> valueClasses[slot])
+            .collect(Collectors.toSet());
+    int[] slots = new int[X86SymbolicRegisterState.SLOT_COUNT];
+    Arrays.setAll(
+        slots,
+        slot -> {
+          int valueClass = valueClasses[firstSlot + slot];
+          return valueClass >= 0
+              ? valueClass
+              : terms.truncate(
+                  terms.internOperation("value", terms.internConstant(valueClass)),
+                  halfWidthClasses.contains(valueClass) ? Integer.BYTES : Long.BYTES);
+        });
+    return new X86SymbolicRegisterState(terms, slots, pair.undefinedFlags);
+  }
+
+  /// Merges the register values of one more incoming path into the entry state of `pair`. Registers
+  /// stay equal only if they are equal on every path. Queues `pair` for comparison if its state
+  /// changed.
+  private void mergeIncomingState(BlockPair pair, int[] valueClasses) {
+    int[] previousClasses = valueClassesByPair.getOrDefault(pair, valueClasses);
+    Map<List<Integer>, Integer> classIds = new HashMap<>();
+    int[] mergedClasses = new int[valueClasses.length];
+    Arrays.setAll(
+        mergedClasses,
+        i ->
+            previousClasses[i] >= 0 && previousClasses[i] == valueClasses[i]
+                ? previousClasses[i]
+                : classIds.computeIfAbsent(
+                    List.of(previousClasses[i], valueClasses[i]), _ -> -1 - classIds.size()));
+    if (!Arrays.equals(valueClassesByPair.put(pair, mergedClasses), mergedClasses)) {
+      worklist.add(pair);
+    }
+  }
+}

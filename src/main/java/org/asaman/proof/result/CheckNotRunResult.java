@@ -1,0 +1,16 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+
+/// The result of a comparison (wheel to sdist, or sdist to commit) that did not run. Either the
+/// user did not request the comparison, or `causes` prevented it.
+public record CheckNotRunResult(
+    String summary,
+    List<MismatchOrFailureCause> causes,
+    List<String> remarks,
+    List<VerificationFinding> findings)
+    implements WheelToSdistStageResult, SdistToCommitStageResult {
+  public CheckNotRunResult(String reason) {
+    this(reason, List.of(), List.of(), List.of());
+  }
+}

@@ -1,0 +1,63 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+
+/// A release to verify, with the files that the lock or requirements file allows an installer to
+/// use.
+///
+/// @param hashes the allowed hashes; empty if every file of the release is allowed
+/// @param files the file names that the lock file lists with the hashes
+/// @param index the package index that the lock file names for the release
+public record DependencyToVerify(
+    Release release,
+    List<Hash> hashes,
+    List<LockedFile> files,
+    Optional<LineLocation> listedAt,
+    Optional<LockedPackageIndex> index) {
+  public static DependencyToVerify of(Release release) {
+    return new DependencyToVerify(
+        release, List.of(), List.of(), Optional.empty(), Optional.empty());
+  }
+
+  public static DependencyToVerify of(Release release, String sha256) {
+    List<Hash> hashes = List.of(Hash.sha256(sha256));
+    return new DependencyToVerify(release, hashes, List.of(), Optional.empty(), Optional.empty());
+  }
+
+  /// Converts a requirement line to a dependency. Returns empty unless the line pins an exact
+  /// version from an index.
+  public static Optional<DependencyToVerify> of(RequirementLine line) {
+    return line.target() instanceof RequirementTarget.Named(Requirement requirement)
+        ? findPinnedRelease(requirement)
+            .map(release ->
+                new DependencyToVerify(
+                    release, line.hashes(), line.files(), Optional.of(line.origin()), line.index()))
+        : Optional.empty();
+  }
+
+  /// Returns the release that a requirement such as `demo==1.0` pins. Returns empty for a version
+  /// range or a URL.
+  public static Optional<Release> findPinnedRelease(Requirement requirement) {
+    return requirement
+        .specifier()
+        .pinnedVersion()
+        .filter(_ -> requirement.url().isEmpty())
+        .map(version -> new Release(requirement.name(), version));
+  }
+
+  /// Returns a key that is equal for two dependencies that allow the same files of the same release
+  /// and index.
+  public List<?> allowedFilesKey() {
+    return List.of(release, Set.copyOf(hashes), files, index);
+  }
+}

@@ -1,0 +1,64 @@
+package org.asaman.proof.result;
+
+import java.util.Locale;
+
+/// The categories of difference between a published wheel and the rebuilt wheel, from most to least
+/// serious. Malicious changes typically fall into the first categories.
+public enum FindingCategory {
+  /// The published wheel has a file that is neither in the sdist nor produced by a build.
+  NOT_IN_SDIST,
+  /// A file in the published wheel contains code that does not come from the sdist.
+  OTHER_CODE,
+  /// The machine code in the published wheel differs from the rebuilt machine code.
+  MACHINE_CODE,
+  /// The published wheel bundles a shared library that a tool such as auditwheel added after the
+  /// build. The library comes from the publisher's system, not from the sdist.
+  GRAFTED,
+  /// The published wheel declares different entry points (commands or plugins).
+  ENTRY_POINTS,
+  /// The published wheel declares different dependencies.
+  REQUIREMENTS,
+  /// The published wheel contains a file from the sdist that the rebuild omits or modifies.
+  MORE_FILES,
+  /// The published wheel lacks a file or some lines that the rebuilt wheel has.
+  LESS,
+  /// The published machine code comes from a different compiler. Nothing suspicious was found, but
+  /// the code is not proven equivalent to the rebuild.
+  COMPILED,
+  /// The published machine code differs in bytes from the rebuild, but has the same instructions
+  /// and data.
+  EQUIVALENT,
+  /// A difference that is classified as harmless and reported as an informational note.
+  INERT,
+  /// A file differs between the two wheels only by gzip compression.
+  COMPRESSED,
+  /// The descriptive package metadata differs between the two wheels.
+  METADATA,
+  /// The `RECORD` file differs because the listed files differ, or does not match the wheel's
+  /// contents.
+  RECORD,
+  /// The zip archives differ in timestamps, permissions, entry order or compression.
+  ARCHIVE;
+
+  /// Returns true if a difference of this category may give the installed package behavior that is
+  /// not in the sdist.
+  public boolean isSevere() {
+    return compareTo(MORE_FILES) < 0;
+  }
+
+  /// Returns the match level of a wheel whose most serious finding is in this category.
+  public WheelMatchLevel matchLevel() {
+    return switch (this) {
+      case INERT, COMPRESSED, METADATA, RECORD, ARCHIVE -> WheelMatchLevel.REPACKED;
+      case EQUIVALENT -> WheelMatchLevel.EQUIVALENT;
+      case COMPILED -> WheelMatchLevel.COMPILED;
+      default -> WheelMatchLevel.DIFFERS;
+    };
+  }
+
+  /// Returns the name used in reports, such as `not-in-sdist`.
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,32 @@
+package org.asaman.proof.result;
+
+/// A detail quoted in the one-line description of a finding, such as an added line. The text is
+/// untrusted.
+public sealed interface FindingHeadlineDetail {
+  String text();
+
+  /// The first line that is in the published file but not in the expected file.
+  record AddedLine(String text) implements FindingHeadlineDetail {}
+
+  /// The path of the source file that the reported file is copied or generated from. If two wheel
+  /// files install to the same location, this is the path of the second file.
+  record SourceFile(String text) implements FindingHeadlineDetail {}
+
+  /// A requirement, entry point or setting that differs between the published package and its
+  /// source.
+  record ChangedDeclaration(String text) implements FindingHeadlineDetail {}
+
+  /// A capability that the published file has but the rebuild or previous release lacks, such as
+  /// loading an additional library.
+  record NewCapability(String text) implements FindingHeadlineDetail {}
+
+  /// The name of a trusted builder whose rebuild produced a different file.
+  record BuilderName(String text) implements FindingHeadlineDetail {}
+
+  /// The name of the rule that explains why a file differs from its source, such as `version-file`.
+  record ExplainingRule(String text) implements FindingHeadlineDetail {}
+
+  /// Free text: either the reason why a file could not be checked, or the description of a stored
+  /// finding that has no type.
+  record Remark(String text) implements FindingHeadlineDetail {}
+}

@@ -1,0 +1,243 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerificationResultLabel;
+
+/// The result of comparing a release with its Git repository.
+///
+/// @param source the repository and commit; empty if no repository is known
+/// @param problems the problems with the repository or commit, including errors that prevented the
+///   comparison
+/// @param findings the files that do not match the commit or could not be checked
+/// @param remarks informational messages that do not fail the check
+/// @param comparedFile the sdist, or the wheel if the release has no sdist
+public record GitRepositoryCheckResult(
+    Optional<SourceRevision> source,
+    List<RepositoryProblem> problems,
+    List<VerificationFinding> findings,
+    List<String> remarks,
+    Optional<ComparedFile> comparedFile)
+    implements SdistToCommitStageResult {
+  /// The sdist or wheel that was compared with the commit.
+  public record ComparedFile(String filename, String sha256) {}
+
+  /// The overall result of comparing a release with its repository, ordered from best to worst.
+  public enum Status {
+    VERIFIED,
+    UNKNOWN,
+    DIFFERS;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// The source from which the URL of a release's repository was taken.
+  public enum RepositoryUrlSource {
+    SETTINGS,
+    ATTESTATION,
+    METADATA,
+    EARLIER_RELEASE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// The Git repository of a release, with the commit, tag and branch if known.
+  ///
+  /// @param repositoryUrl the URL without credentials
+  /// @param subdirectory the project's directory in the repository; empty for the root
+  public record SourceRevision(
+      String repositoryUrl,
+      RepositoryUrlSource urlSource,
+      Optional<String> commit,
+      Optional<String> tag,
+      Optional<String> branch,
+      String subdirectory) {
+    /// Returns a description such as `URL at COMMIT (tag v1, branch main), named by the metadata`.
+    public String describe() {
+      String details =
+          Stream.of(
+                  tag.map("tag "::concat),
+                  branch.map("branch "::concat),
+                  Optional.of(subdirectory).filter(name -> !name.isEmpty()).map("folder "::concat))
+              .flatMap(Optional::stream)
+              .collect(Collectors.joining(", "));
+      return repositoryUrl
+          + commit.map(" at "::concat).orElse("")
+          + (details.isEmpty() ? "" : " (" + details + ")")
+          + ", named by the "
+          + urlSource.toString().replace('-', ' ')
+          + (urlSource == RepositoryUrlSource.ATTESTATION ? " that the index vouches for" : "");
+    }
+
+    public static SourceRevision of(String repositoryUrl, RepositoryUrlSource urlSource) {
+      return new SourceRevision(
+          repositoryUrl, urlSource, Optional.empty(), Optional.empty(), Optional.empty(), "");
+    }
+  }
+
+  /// A reason why a release fails the repository check, other than differing files. Reports
+  /// identify each reason by a stable ID, such as `tag-moved`.
+  public enum ProblemReason {
+    OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
+    NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
+    TAG_MOVED(Status.DIFFERS, "the tag has moved"),
+    NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
+    GENERATED(
+        Status.UNKNOWN,
+        "the release seems to be generated: no folder of the repository declares this project"),
+    NO_REPOSITORY(Status.UNKNOWN, "the release names no repository"),
+    NEW_REPOSITORY(Status.UNKNOWN, "earlier releases do not confirm the repository"),
+    HOST_NOT_ALLOWED(Status.UNKNOWN, "the address is not https on a known code host"),
+    UNREACHABLE(Status.UNKNOWN, "could not fetch the repository"),
+    SUBMODULE(Status.UNKNOWN, "could not fetch a submodule"),
+    TOO_LARGE(Status.UNKNOWN, "the repository exceeds a limit"),
+    UNREADABLE(Status.UNKNOWN, "could not read the release");
+
+    private final Status status;
+    private final String description;
+
+    ProblemReason(Status status, String description) {
+      this.status = status;
+      this.description = description;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// A problem that prevents verifying a release against its repository.
+  ///
+  /// @param detail extra information, such as a URL or Git's error message; may be empty
+  public record RepositoryProblem(ProblemReason reason, String detail) {
+    public String describe() {
+      return reason.description + (detail.isEmpty() ? "" : ": " + detail);
+    }
+  }
+
+  /// Creates the result of a check that failed before a repository was selected.
+  public static GitRepositoryCheckResult ofEarlyFailure(ProblemReason reason, String detail) {
+    return new GitRepositoryCheckResult(
+        Optional.empty(),
+        List.of(new RepositoryProblem(reason, detail)),
+        List.of(),
+        List.of(),
+        Optional.empty());
+  }
+
+  public Status status() {
+    if (!mismatchFindings().isEmpty()
+        || problems.stream().anyMatch(problem -> problem.reason().status == Status.DIFFERS)) {
+      return Status.DIFFERS;
+    }
+    return problems.isEmpty()
+            && uncheckedFileFindings().isEmpty()
+            && source.flatMap(SourceRevision::commit).isPresent()
+        ? Status.VERIFIED
+        : Status.UNKNOWN;
+  }
+
+  /// Returns true if the repository or a submodule could not be fetched. Such a result is never
+  /// cached, because a retry may succeed.
+  public boolean isTransientFailure() {
+    return problems.stream()
+        .anyMatch(problem ->
+            problem.reason() == ProblemReason.UNREACHABLE
+                || problem.reason() == ProblemReason.SUBMODULE);
+  }
+
+  public GitRepositoryCheckResult withComparedFile(ComparedFile file) {
+    return new GitRepositoryCheckResult(source, problems, findings, remarks, Optional.of(file));
+  }
+
+  public GitRepositoryCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new GitRepositoryCheckResult(source, problems, newFindings, remarks, comparedFile);
+  }
+
+  public GitRepositoryCheckResult withAddedRemark(String remark) {
+    return new GitRepositoryCheckResult(
+        source,
+        problems,
+        findings,
+        Stream.concat(remarks.stream(), Stream.of(remark)).toList(),
+        comparedFile);
+  }
+
+  public GitRepositoryCheckResult withAddedFindings(List<VerificationFinding> additionalFindings) {
+    return withFindings(
+        Stream.concat(findings.stream(), additionalFindings.stream())
+            .sorted(VerificationFinding.WORST_FIRST)
+            .toList());
+  }
+
+  public GitRepositoryCheckResult withoutAccepted(
+      Predicate<VerificationFinding> isFindingAccepted,
+      Predicate<RepositoryProblem> isProblemAccepted) {
+    return new GitRepositoryCheckResult(
+        source,
+        problems.stream().filter(isProblemAccepted.negate()).toList(),
+        findings.stream().filter(isFindingAccepted.negate()).toList(),
+        remarks,
+        comparedFile);
+  }
+
+  /// Returns the compared sdist or wheel, or a placeholder with empty strings if no file was
+  /// compared.
+  public ComparedFile comparedFileOrEmpty() {
+    return comparedFile.orElse(new ComparedFile("", ""));
+  }
+
+  public List<VerificationFinding> mismatchFindings() {
+    return findingsWithoutNotes().stream()
+        .filter(finding -> finding.type() != FindingType.NOT_CHECKED)
+        .toList();
+  }
+
+  public List<VerificationFinding> uncheckedFileFindings() {
+    return findingsWithoutNotes().stream()
+        .filter(finding -> finding.type() == FindingType.NOT_CHECKED)
+        .toList();
+  }
+
+  /// Returns the findings that prevent verification: first the differing files, then the files that
+  /// could not be checked.
+  public List<VerificationFinding> blockingFindings() {
+    return Stream.concat(mismatchFindings().stream(), uncheckedFileFindings().stream()).toList();
+  }
+
+  public boolean isVerified() {
+    return status() == Status.VERIFIED;
+  }
+
+  @Override
+  public VerificationResultLabel label() {
+    return VerificationResultLabel.valueOf("REPOSITORY_" + status().name());
+  }
+
+  @Override
+  public String summary() {
+    List<VerificationFinding> blockingFindings = blockingFindings();
+    return Stream.concat(
+            problems.stream().map(RepositoryProblem::describe),
+            blockingFindings.stream()
+                .limit(1)
+                .map(finding ->
+                    finding.path()
+                        + " "
+                        + ResultAndFindingFormatter.describeFinding(finding)
+                        + ResultAndFindingFormatter.formatMoreFilesSuffix(
+                            blockingFindings.size() - 1)))
+        .collect(Collectors.joining("; "));
+  }
+}

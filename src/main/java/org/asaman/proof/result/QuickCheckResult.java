@@ -1,0 +1,69 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerificationResultLabel;
+
+/// The result of the quick check, which compares a wheel with its sdist without building.
+///
+/// @param findings the differences between the wheel and the sdist
+/// @param memberSources the source of each file in the wheel
+/// @param hasDynamicFileList true if build code chooses the installed files, so the file list
+///   cannot be predicted exactly
+/// @param buildHook the build script or plugin that may generate files
+public record QuickCheckResult(
+    List<VerificationFinding> findings,
+    List<WheelMemberSource> memberSources,
+    boolean hasMachineCode,
+    boolean hasDynamicFileList,
+    Optional<String> buildHook)
+    implements WheelToSdistStageResult {
+  public QuickCheckResult(
+      List<VerificationFinding> findings,
+      List<WheelMemberSource> memberSources,
+      boolean hasDynamicFileList) {
+    this(
+        findings,
+        memberSources,
+        memberSources.stream()
+            .anyMatch(memberSource -> memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE),
+        hasDynamicFileList,
+        Optional.empty());
+  }
+
+  public QuickCheckResult withBuildHook(Optional<String> newBuildHook) {
+    return new QuickCheckResult(
+        findings, memberSources, hasMachineCode, hasDynamicFileList, newBuildHook);
+  }
+
+  /// Returns true if the wheel has at most harmless differences from the sdist. The content of
+  /// machine code is not checked.
+  public boolean isExplainedBySdist() {
+    return findings.stream().allMatch(VerificationFinding::isNote);
+  }
+
+  @Override
+  public VerificationResultLabel label() {
+    return isExplainedBySdist()
+        ? VerificationResultLabel.TRACED
+        : VerificationResultLabel.UNEXPLAINED;
+  }
+
+  @Override
+  public String summary() {
+    return isExplainedBySdist()
+        ? ""
+        : ResultAndFindingFormatter.summarizeWorstFinding(findingsWithoutNotes());
+  }
+
+  @Override
+  public List<MismatchOrFailureCause> causes() {
+    return List.of(MismatchOrFailureCause.SCREENED_ONLY);
+  }
+
+  @Override
+  public QuickCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new QuickCheckResult(
+        newFindings, memberSources, hasMachineCode, hasDynamicFileList, buildHook);
+  }
+}

@@ -1,0 +1,41 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+
+/// The result of comparing a wheel with a reference wheel. The reference is a local rebuild, a
+/// trusted builder's rebuild, or a file from the index or the user's wheel directory.
+///
+/// @param summary a one-line description, which is included in signed results
+/// @param passesWithNotes true if the wheel passes despite harmless differences; stored separately
+///   because server listings omit the findings
+public record RebuildCheckResult(
+    WheelMatchLevel matchLevel,
+    String summary,
+    boolean timestampsCopied,
+    boolean passesWithNotes,
+    List<MismatchOrFailureCause> causes,
+    List<String> remarks,
+    List<VerificationFinding> findings)
+    implements WheelToSdistStageResult {
+  /// Creates the result for a rebuilt wheel that is identical to the published wheel except for
+  /// file timestamps.
+  public static RebuildCheckResult ofMatchExceptTimestamps(
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return new RebuildCheckResult(
+        WheelMatchLevel.MATCH,
+        ResultAndFindingFormatter.TIMESTAMPS_COPIED_SUMMARY,
+        true,
+        false,
+        causes,
+        remarks,
+        findings);
+  }
+
+  @Override
+  public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
+    return new RebuildCheckResult(
+        matchLevel, summary, timestampsCopied, passesWithNotes, causes, remarks, newFindings);
+  }
+}

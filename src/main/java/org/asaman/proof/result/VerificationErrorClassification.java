@@ -1,0 +1,77 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+
+/// Classifies an error that occurred while verifying a release, so that the error can be reported
+/// as the release's result.
+///
+/// @param isIntegrityFailure true if a file has the wrong hash or is an invalid wheel
+public record VerificationErrorClassification(
+    MismatchOrFailureCause cause, boolean isIntegrityFailure) {
+  /// Classifies a problem that occurred while verifying a release.
+  ///
+  /// @throws AsamanException if the problem is not specific to the release
+  public static VerificationErrorClassification classify(Problem problem) {
+    MismatchOrFailureCause cause =
+        switch (problem) {
+          case Problem.NotFound notFound ->
+              notFound.description().equals(Problem.NotFound.SDIST)
+                  ? MismatchOrFailureCause.NO_SDIST
+                  : MismatchOrFailureCause.NOT_IN_INDEX;
+          case Problem.InvalidPin _ -> MismatchOrFailureCause.OTHER_INPUTS;
+          case Problem.Quarantined _ -> MismatchOrFailureCause.QUARANTINED;
+          case Problem.StaleLock _, Problem.BuildFailed _ -> MismatchOrFailureCause.BUILD_FAILS;
+          case Problem.UnresolvedBuildRequirements resolutionFailure ->
+              resolutionFailure.indexUnreachable()
+                  ? MismatchOrFailureCause.NO_ANSWER
+                  : MismatchOrFailureCause.NO_TOOLS;
+          case Problem.BadInterpreter _ -> MismatchOrFailureCause.NO_TOOLS;
+          case Problem.BadArchive _,
+              Problem.InvalidInput _,
+              Problem.BadWheel _,
+              Problem.HashMismatch _ ->
+              MismatchOrFailureCause.UNREADABLE;
+          case Problem.IndexFailed _, Problem.BadTool _ -> MismatchOrFailureCause.NO_ANSWER;
+          default -> throw new AsamanException(problem);
+        };
+    return new VerificationErrorClassification(
+        cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
+  }
+
+  /// Converts an exception into a [Problem] of one release, so that the run can continue with other
+  /// releases. Cancellations and machine setup errors are rethrown.
+  public static Problem toReleaseProblem(Release release, Throwable error) {
+    return switch (error) {
+      case MachineSetupException setupError -> throw setupError;
+      case CancellationException cancellation -> throw cancellation;
+      case AsamanException asamanError -> asamanError.problem();
+      case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());
+      default ->
+          new Problem.BadArchive(
+              release.displayName(),
+              "",
+              "could not be checked, for a fault in asaman ("
+                  + DisplayTextSanitizer.truncate(error.toString(), 200)
+                  + "); please report it");
+    };
+  }
+
+  /// Creates the result for a release whose wheels could not be inspected because of this error.
+  public WheelVerificationResult toVerificationResult(Release release, List<String> remarks) {
+    WheelMatchLevel matchLevel =
+        isIntegrityFailure ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
+    return WheelVerificationResult.of(
+            DistributionFileId.of(release),
+            WheelToSdistStageResult.of(release, matchLevel, List.of(cause), remarks, List.of()))
+        .withPublicationStatus(
+            isIntegrityFailure
+                ? WheelPublicationInfo.Status.ALTERED
+                : WheelPublicationInfo.Status.PUBLISHED);
+  }
+}

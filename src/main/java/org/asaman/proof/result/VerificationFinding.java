@@ -1,0 +1,322 @@
+package org.asaman.proof.result;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.result.ArchiveDifference.Kind;
+
+/// A difference between a published file and its reference: the rebuilt wheel, the sdist or the
+/// commit. [ResultAndFindingFormatter] formats findings for display.
+///
+/// @param category the severity, which defaults to the category of `type`
+/// @param path the path of the file; empty if the finding concerns the whole archive
+/// @param existsInPublished true if the published archive contains the file
+/// @param existsInReference true if the reference contains the file
+/// @param differences the differences between the published file (left) and the reference file
+///   (right)
+/// @param machineCodeReport the result of the `--machine-code` comparison
+/// @param fingerprint the file's hashes; empty for harmless differences and in reports from older
+///   asaman versions
+public record VerificationFinding(
+    FindingType type,
+    FindingCategory category,
+    String path,
+    Optional<FindingHeadlineDetail> headlineDetail,
+    boolean existsInPublished,
+    boolean existsInReference,
+    List<ArchiveDifference> differences,
+    Optional<FileTextExcerpt> excerpt,
+    Optional<MachineCodeEquivalenceReport> machineCodeReport,
+    Optional<FindingFingerprint> fingerprint) {
+  /// Orders findings by worst match level, then by execution risk. Modified files come before added
+  /// files, because a changed line is easier to overlook.
+  public static final Comparator<VerificationFinding> WORST_FIRST =
+      Comparator.comparing((VerificationFinding finding) -> finding.category().matchLevel())
+          .reversed()
+          .thenComparing(VerificationFinding::isAddedEmptyFile)
+          .thenComparing(VerificationFinding::executionRisk)
+          .thenComparing(finding -> !finding.isModifiedFile())
+          .thenComparing(finding -> finding.type() != FindingType.UNEXPECTED_MACHINE_CODE)
+          .thenComparing(VerificationFinding::category);
+
+  private static final String EMPTY_FILE_SHA256 = Digest.ofUtf8("").hash();
+
+  public VerificationFinding(
+      FindingType type,
+      String path,
+      boolean existsInPublished,
+      boolean existsInReference,
+      List<ArchiveDifference> differences) {
+    this(
+        type,
+        type.category(),
+        path,
+        Optional.empty(),
+        existsInPublished,
+        existsInReference,
+        differences,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /// Creates a finding for a published file that has no counterpart to compare with.
+  public static VerificationFinding of(FindingType type, String path) {
+    return new VerificationFinding(type, path, true, false, List.of());
+  }
+
+  /// Returns a copy downgraded to an informational note, which fails verification only under strict
+  /// settings.
+  public VerificationFinding asNote() {
+    return withTypeAndCategory(type, FindingCategory.INERT);
+  }
+
+  public boolean isNote() {
+    return category == FindingCategory.INERT;
+  }
+
+  /// Returns true if this finding is serious enough to give the wheel the result `DIFFERS`.
+  public boolean isMismatch() {
+    return category.matchLevel() == WheelMatchLevel.DIFFERS;
+  }
+
+  /// Converts an informational note into a finding that fails verification. Returns any other
+  /// finding unchanged.
+  public VerificationFinding escalateNote() {
+    if (!isNote()) {
+      return this;
+    }
+    FindingCategory fallbackCategory =
+        !existsInPublished
+            ? FindingCategory.LESS
+            : existsInReference ? FindingCategory.OTHER_CODE : FindingCategory.NOT_IN_SDIST;
+    return withTypeAndCategory(
+        type,
+        type.category().matchLevel() == WheelMatchLevel.DIFFERS
+            ? type.category()
+            : fallbackCategory);
+  }
+
+  /// Converts an informational note into a regular finding if the note's type is harmless. Used
+  /// only while searching for build settings that reproduce a wheel, never for the final result.
+  public VerificationFinding treatNoteAsHarmless() {
+    return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
+        ? withTypeAndCategory(type, type.category())
+        : this;
+  }
+
+  /// Returns a copy with the given type and that type's category. An informational note keeps its
+  /// current category.
+  public VerificationFinding withType(FindingType newType) {
+    return withTypeAndCategory(newType, isNote() ? category : newType.category());
+  }
+
+  private VerificationFinding withTypeAndCategory(
+      FindingType newType, FindingCategory newCategory) {
+    return new VerificationFinding(
+        newType,
+        newCategory,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        fingerprint);
+  }
+
+  VerificationFinding withoutMachineCodeProof() {
+    return type == FindingType.EQUIVALENT_CODE
+        ? new VerificationFinding(FindingType.OTHER_COMPILER, path, true, true, differences)
+        : this;
+  }
+
+  public VerificationFinding withHeadlineDetail(FindingHeadlineDetail detail) {
+    return withHeadlineDetail(Optional.of(detail));
+  }
+
+  public VerificationFinding withHeadlineDetail(Optional<FindingHeadlineDetail> detail) {
+    return new VerificationFinding(
+        type,
+        category,
+        path,
+        detail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        fingerprint);
+  }
+
+  public VerificationFinding withFingerprint(FindingFingerprint newFingerprint) {
+    return withFingerprint(Optional.of(newFingerprint));
+  }
+
+  public VerificationFinding withFingerprint(Optional<FindingFingerprint> newFingerprint) {
+    return new VerificationFinding(
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        excerpt,
+        machineCodeReport,
+        newFingerprint);
+  }
+
+  public VerificationFinding withExcerpt(Optional<FileTextExcerpt> newExcerpt) {
+    return new VerificationFinding(
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        differences,
+        newExcerpt,
+        machineCodeReport,
+        fingerprint);
+  }
+
+  /// Returns a copy with the given differences and without the file excerpt.
+  public VerificationFinding withOnlyDifferences(List<ArchiveDifference> newDifferences) {
+    return new VerificationFinding(
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        newDifferences,
+        Optional.empty(),
+        machineCodeReport,
+        fingerprint);
+  }
+
+  /// Returns a copy that includes the result of the machine code comparison and the disassembly of
+  /// the differing functions.
+  public VerificationFinding withMachineCodeReport(
+      MachineCodeEquivalenceReport report, List<ArchiveDifference> disassemblyDiffs) {
+    List<ArchiveDifference> allDifferences =
+        Stream.concat(disassemblyDiffs.stream(), differences.stream()).toList();
+    Optional<MachineCodeEquivalenceReport> newReport = Optional.of(report);
+    return new VerificationFinding(
+        type,
+        category,
+        path,
+        headlineDetail,
+        existsInPublished,
+        existsInReference,
+        allDifferences,
+        excerpt,
+        newReport,
+        fingerprint);
+  }
+
+  /// Returns true if both wheels contain this binary, but the two versions are not proven
+  /// equivalent.
+  public boolean isUnprovenMachineCode() {
+    return type == FindingType.MACHINE_CODE || type == FindingType.OTHER_COMPILER;
+  }
+
+  /// Returns true if this finding reports a shared library that auditwheel bundled into the wheel
+  /// after the build.
+  public boolean isBundledLibrary() {
+    return category == FindingCategory.GRAFTED;
+  }
+
+  /// Returns true if the project's machine code is proven equivalent to the rebuild, and any
+  /// remaining mismatches are bundled libraries.
+  public static boolean isProvenExceptBundledLibraries(List<VerificationFinding> findings) {
+    return findings.stream().anyMatch(finding -> finding.category == FindingCategory.EQUIVALENT)
+        && findings.stream()
+            .allMatch(finding ->
+                finding.isBundledLibrary()
+                    || finding.category.matchLevel().compareTo(WheelMatchLevel.EQUIVALENT) <= 0);
+  }
+
+  public List<ArchiveDifference> disassemblyDiffs() {
+    return differences.stream()
+        .filter(MachineCodeEquivalenceReport::isFunctionDisassembly)
+        .toList();
+  }
+
+  /// Returns the execution risk of the differing file. Missing files and harmless differences are
+  /// rated `DATA`, because they add no code.
+  public FileExecutionRisk executionRisk() {
+    if (!existsInPublished || category.matchLevel() == WheelMatchLevel.REPACKED) {
+      return FileExecutionRisk.DATA;
+    }
+    if ((category == FindingCategory.REQUIREMENTS || category == FindingCategory.ENTRY_POINTS)
+        && path.matches("PKG-INFO|.*-info/[^/]+")) {
+      return FileExecutionRisk.STARTUP;
+    }
+    FileExecutionRisk riskFromPath = FileExecutionRisk.of(path);
+    return riskFromPath == FileExecutionRisk.DATA
+            && (category == FindingCategory.REQUIREMENTS
+                || category == FindingCategory.MACHINE_CODE
+                || type == FindingType.UNEXPECTED_MACHINE_CODE)
+        ? FileExecutionRisk.CODE
+        : riskFromPath;
+  }
+
+  private boolean isAddedEmptyFile() {
+    return !existsInReference
+        && fingerprint
+            .filter(fileFingerprint -> fileFingerprint.sha256().equals(EMPTY_FILE_SHA256))
+            .isPresent();
+  }
+
+  /// Returns true if this finding reports a file with changed content, rather than an added or
+  /// missing file.
+  public boolean isModifiedFile() {
+    return type == FindingType.CHANGED_FILE
+        || type == FindingType.CHANGED_SINCE_COMMIT
+        || type == FindingType.CHANGED_SINCE_ACCEPTED
+        || type == FindingType.INSTALLED_CHANGED
+        || (type == FindingType.NOT_BUILT_FROM_COMMIT && existsInPublished && existsInReference);
+  }
+
+  public boolean isFileOutsideDistInfo() {
+    return !path.isEmpty() && !isDistInfoPath(path);
+  }
+
+  /// Returns true if the path is inside a wheel's `.dist-info` directory.
+  public static boolean isDistInfoPath(String path) {
+    return path.matches("[^/]+\\.dist-info/.*");
+  }
+
+  /// Returns the changed lines of the given differences. Lines of the published file start with
+  /// `-`, and lines of the expected file start with `+`.
+  public static List<String> toDiffLines(List<ArchiveDifference> differences) {
+    return differences.stream().flatMap(VerificationFinding::toDiffLines).toList();
+  }
+
+  /// Returns the first non-blank line that appears only in the published file.
+  public static Optional<String> findFirstAddedLine(List<ArchiveDifference> differences) {
+    return toDiffLines(differences).stream()
+        .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())
+        .map(line -> line.substring(1).strip())
+        .findFirst();
+  }
+
+  private static Stream<String> toDiffLines(ArchiveDifference difference) {
+    List<String> changedLines =
+        difference.lines().stream()
+            .filter(line -> line.matches("(?!---|\\+\\+\\+)[-+].*"))
+            .toList();
+    if (!changedLines.isEmpty()) {
+      return changedLines.stream();
+    }
+    return difference.kind() == Kind.MEMBER || difference.kind() == Kind.ARCHIVE
+        ? Stream.empty()
+        : Stream.of("-" + difference.left(), "+" + difference.right())
+            .filter(line -> line.length() > 1);
+  }
+}

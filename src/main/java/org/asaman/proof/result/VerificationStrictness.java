@@ -1,0 +1,71 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+
+/// Controls whether minor differences fail verification. Applies both to local results and to
+/// results signed by trusted builders.
+public enum VerificationStrictness {
+  DEFAULT(0),
+  /// Treats informational notes as failures; used when the user requires a better match level than
+  /// the default. Results from rule versions before 8 are not trusted, because they may omit notes.
+  NOTES_FAIL(8),
+  /// The `--strict` mode, which fails on informational notes and on machine code that is equivalent
+  /// but uses different instructions. Results from rule versions before 12 are not trusted, because
+  /// a release could bypass those rules.
+  STRICT(12);
+
+  private final int minRulesVersion;
+
+  VerificationStrictness(int minRulesVersion) {
+    this.minRulesVersion = minRulesVersion;
+  }
+
+  /// Returns `DIFFERS` if the wheel has informational notes and this strictness treats notes as
+  /// failures. Otherwise returns `levelIgnoringNotes`.
+  public WheelMatchLevel effectiveMatchLevel(WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
+    return hasNotes && this != DEFAULT ? WheelMatchLevel.DIFFERS : levelIgnoringNotes;
+  }
+
+  /// Returns the result with all informational notes converted into failing findings. `DEFAULT`
+  /// returns the result unchanged.
+  public WheelVerificationResult apply(WheelVerificationResult originalResult) {
+    WheelVerificationResult escalatedResult =
+        this == DEFAULT
+            ? originalResult
+            : originalResult.mapFindings(VerificationStrictness::escalateNotes);
+    WheelToSdistStageResult stageResult = escalatedResult.wheelComparison();
+    WheelMatchLevel matchLevel =
+        effectiveMatchLevel(stageResult.matchLevel(), stageResult.passesWithNotes());
+    return matchLevel == stageResult.matchLevel()
+        ? escalatedResult
+        : escalatedResult.withWheelComparison(
+            WheelToSdistStageResult.of(
+                matchLevel,
+                stageResult.findings().isEmpty()
+                    ? stageResult.summary()
+                    : ResultAndFindingFormatter.summarizeWorstFinding(stageResult.findings()),
+                stageResult.causes(),
+                stageResult.remarks(),
+                stageResult.findings()));
+  }
+
+  private static List<VerificationFinding> escalateNotes(List<VerificationFinding> findings) {
+    return findings.stream().noneMatch(VerificationFinding::isNote)
+        ? findings
+        : findings.stream()
+            .map(VerificationFinding::escalateNote)
+            .sorted(VerificationFinding.WORST_FIRST)
+            .toList();
+  }
+
+  public boolean rejectsMachineCodeProof(WheelToSdistStageResult stageResult) {
+    return this == STRICT
+        && stageResult.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+  }
+
+  /// Returns true if results produced with the given [FindingType#RULES_VERSION] are recent enough
+  /// for this strictness.
+  public boolean trustsRulesVersion(int rulesVersion) {
+    return rulesVersion >= minRulesVersion;
+  }
+}

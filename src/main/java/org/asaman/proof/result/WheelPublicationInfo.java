@@ -1,0 +1,65 @@
+package org.asaman.proof.result;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.requirements.Version;
+
+/// Information from the package index about a wheel and earlier releases of its package.
+///
+/// @param yankReason present if the wheel is yanked; may be an empty string
+/// @param lastVersionWithSdist the latest earlier version with an sdist, if this release has no
+///   sdist
+/// @param newCapabilities capabilities, such as a new entry point, that the release at the
+///   `--since` baseline lacked
+public record WheelPublicationInfo(
+    Status status,
+    Optional<WheelPublisherIdentity> publisher,
+    Optional<Instant> uploadTime,
+    Optional<String> yankReason,
+    Optional<Version> lastVersionWithSdist,
+    List<VerificationFinding> newCapabilities) {
+  public WheelPublicationInfo(
+      Status status, Optional<WheelPublisherIdentity> publisher, Optional<Instant> uploadTime) {
+    this(status, publisher, uploadTime, Optional.empty(), Optional.empty(), List.of());
+  }
+
+  public static final WheelPublicationInfo INDEX_NOT_QUERIED =
+      new WheelPublicationInfo(Status.NOT_ASKED, Optional.empty(), Optional.empty());
+
+  /// Indicates whether a wheel is identical to the file of the same name on the package index.
+  public enum Status {
+    PUBLISHED,
+    /// The wheel differs from the file on the index, or was modified after installation.
+    ALTERED,
+    /// The wheel belongs to the user's own release, which has not been uploaded yet.
+    NOT_YET,
+    NOT_ASKED
+  }
+
+  public WheelPublicationInfo withStatus(Status newStatus) {
+    return new WheelPublicationInfo(
+        newStatus, publisher, uploadTime, yankReason, lastVersionWithSdist, newCapabilities);
+  }
+
+  public WheelPublicationInfo withYankReasonAndCapabilities(
+      Optional<String> reason, List<VerificationFinding> capabilities) {
+    return new WheelPublicationInfo(
+        status, publisher, uploadTime, reason, lastVersionWithSdist, capabilities);
+  }
+
+  public WheelPublicationInfo withLastVersionWithSdist(Optional<Version> version) {
+    return new WheelPublicationInfo(
+        status, publisher, uploadTime, yankReason, version, newCapabilities);
+  }
+
+  /// Returns the message for a wheel that does not match the package index.
+  ///
+  /// @param publishedSha256 the hash of the index's wheel with the same file name; empty if there
+  ///   is no such wheel
+  public static String formatMismatchMessage(Optional<String> publishedSha256) {
+    return publishedSha256
+        .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)
+        .orElse("no wheel of this name is published");
+  }
+}

@@ -1,0 +1,118 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.Release;
+
+/// The result of comparing a wheel with its sdist, with or without a rebuild.
+public sealed interface WheelToSdistStageResult extends VerificationStageResult
+    permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
+  /// Creates a [CheckNotRunResult] if the match level is `UNKNOWN`, and a [RebuildCheckResult]
+  /// otherwise.
+  static WheelToSdistStageResult of(
+      WheelMatchLevel matchLevel,
+      String summary,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return matchLevel == WheelMatchLevel.UNKNOWN
+        ? new CheckNotRunResult(summary, causes, remarks, findings)
+        : new RebuildCheckResult(
+            matchLevel,
+            summary,
+            false,
+            passesWithNotes(matchLevel, findings),
+            causes,
+            remarks,
+            findings);
+  }
+
+  static WheelToSdistStageResult of(WheelMatchLevel matchLevel, String summary) {
+    return of(matchLevel, summary, List.of(), List.of(), List.of());
+  }
+
+  /// Creates a result whose summary is generated from the match level, causes, remarks and
+  /// findings.
+  static WheelToSdistStageResult of(
+      Release release,
+      WheelMatchLevel matchLevel,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return of(
+        matchLevel,
+        ResultAndFindingFormatter.addNotesPrefix(
+            passesWithNotes(matchLevel, findings),
+            ResultAndFindingFormatter.formatSummary(
+                release, matchLevel, findings, remarks, causes)),
+        causes,
+        remarks,
+        findings);
+  }
+
+  /// Creates a result from the differences between the published wheel and the rebuilt wheel.
+  static WheelToSdistStageResult ofRebuild(
+      Release release,
+      ByteForByteMatchStatus byteMatchStatus,
+      List<VerificationFinding> findings,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks) {
+    WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
+    boolean hasRewrittenFunctions =
+        VerificationFinding.isProvenExceptBundledLibraries(findings)
+            && findings.stream()
+                .flatMap(finding -> finding.machineCodeReport().stream())
+                .anyMatch(report -> report.rewritten() > 0);
+    return matchLevel == WheelMatchLevel.MATCH
+            && byteMatchStatus == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
+        ? RebuildCheckResult.ofMatchExceptTimestamps(causes, remarks, findings)
+        : of(
+            release,
+            matchLevel,
+            Stream.concat(
+                    causes.stream(),
+                    Stream.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                        .filter(_ -> hasRewrittenFunctions))
+                .toList(),
+            remarks,
+            findings);
+  }
+
+  private static boolean passesWithNotes(
+      WheelMatchLevel matchLevel, List<VerificationFinding> findings) {
+    return matchLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
+        && findings.stream().anyMatch(VerificationFinding::isNote);
+  }
+
+  default boolean passesWithNotes() {
+    return false;
+  }
+
+  List<MismatchOrFailureCause> causes();
+
+  default List<String> remarks() {
+    return List.of();
+  }
+
+  /// Returns how closely the wheel matches its rebuild, or `UNKNOWN` if there was no rebuild.
+  default WheelMatchLevel matchLevel() {
+    return WheelMatchLevel.UNKNOWN;
+  }
+
+  @Override
+  default VerificationResultLabel label() {
+    return matchLevel().label();
+  }
+
+  /// Returns true if the rebuilt wheel matched only after the published file timestamps were copied
+  /// into it.
+  default boolean timestampsCopied() {
+    return false;
+  }
+
+  /// Returns a copy of this result with the findings replaced.
+  default WheelToSdistStageResult withFindings(List<VerificationFinding> newFindings) {
+    return of(matchLevel(), summary(), causes(), remarks(), newFindings);
+  }
+}

@@ -1,0 +1,271 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.UsedRebuildInputs;
+
+/// The combined results of all checks on one wheel.
+///
+/// @param wheelComparison the result of comparing the wheel with the sdist
+/// @param commitComparison the result of comparing the sdist with the commit
+/// @param quickCheck the result of the file comparison without a build; kept even if the wheel was
+///   rebuilt afterwards
+/// @param requirementLocation the line of the lock or requirements file that lists the wheel
+public record WheelVerificationResult(
+    DistributionFileId artifact,
+    WheelToSdistStageResult wheelComparison,
+    SdistToCommitStageResult commitComparison,
+    Optional<QuickCheckResult> quickCheck,
+    LocalRebuildSummary localRebuild,
+    WheelPublicationInfo publication,
+    Optional<TrustedBuilderVotes> votes,
+    Optional<LineLocation> requirementLocation) {
+  public static WheelVerificationResult of(
+      DistributionFileId artifact, WheelToSdistStageResult wheelComparison) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        new CheckNotRunResult(""),
+        wheelComparison instanceof QuickCheckResult quickResult
+            ? Optional.of(quickResult)
+            : Optional.empty(),
+        LocalRebuildSummary.NONE,
+        WheelPublicationInfo.INDEX_NOT_QUERIED,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static WheelVerificationResult unknown(DistributionFileId artifact, String reason) {
+    return of(artifact, new CheckNotRunResult(reason));
+  }
+
+  /// Creates an `UNKNOWN` result for a dependency that comes from a repository, URL or path instead
+  /// of an index.
+  public static WheelVerificationResult ofDirectReference(
+      ProjectName name, Optional<Version> version, DependencyUrlOrPath dependencyLocation) {
+    List<String> urls =
+        dependencyLocation.baseUrl().isEmpty() ? List.of() : List.of(dependencyLocation.baseUrl());
+    return of(
+        DistributionFileId.of(name, version),
+        new CheckNotRunResult(
+            "does not come from an index",
+            List.of(MismatchOrFailureCause.DIRECT_REFERENCE),
+            urls,
+            List.of()));
+  }
+
+  public WheelMatchLevel matchLevel() {
+    return wheelComparison.matchLevel();
+  }
+
+  public String summary() {
+    return wheelComparison.summary();
+  }
+
+  /// Returns the package name and version, such as `six 1.16.0`.
+  public String displayName() {
+    return artifact.displayName();
+  }
+
+  public boolean hasCause(MismatchOrFailureCause cause) {
+    return wheelComparison.causes().contains(cause);
+  }
+
+  public Optional<GitRepositoryCheckResult> repositoryCheck() {
+    return commitComparison instanceof GitRepositoryCheckResult repositoryResult
+        ? Optional.of(repositoryResult)
+        : Optional.empty();
+  }
+
+  /// Returns [#wheelComparison], falling back to the quick check result if the wheel could not be
+  /// rebuilt.
+  public WheelToSdistStageResult effectiveWheelComparison() {
+    return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
+        ? quickCheck.get()
+        : wheelComparison;
+  }
+
+  /// Returns the informational findings from both the wheel-to-sdist and the sdist-to-commit
+  /// comparison.
+  public List<VerificationFinding> notes() {
+    return Stream.concat(
+            effectiveWheelComparison().notes().stream(), commitComparison.notes().stream())
+        .toList();
+  }
+
+  /// Returns true if the wheel differs from the file on the index, or was modified after
+  /// installation.
+  public boolean isAltered() {
+    return publication.status() == WheelPublicationInfo.Status.ALTERED;
+  }
+
+  /// Returns true if the wheel was compared directly with a commit because the release has no
+  /// sdist.
+  public boolean isComparedWithCommit() {
+    return wheelComparison instanceof CheckNotRunResult
+        && !isAltered()
+        && repositoryCheck()
+            .flatMap(GitRepositoryCheckResult::comparedFile)
+            .filter(file -> file.sha256().equals(artifact.sha256()))
+            .isPresent();
+  }
+
+  /// Downgrades an `EQUIVALENT` result to `COMPILED`, for runs without `--machine-code`. Other
+  /// results are unchanged.
+  public WheelVerificationResult withoutMachineCodeProof() {
+    if (matchLevel() != WheelMatchLevel.EQUIVALENT) {
+      return this;
+    }
+    String summary =
+        ResultAndFindingFormatter.addNotesPrefix(
+            wheelComparison.passesWithNotes(), ResultAndFindingFormatter.OTHER_COMPILER_SUMMARY);
+    List<VerificationFinding> findings =
+        wheelComparison.findings().stream()
+            .map(VerificationFinding::withoutMachineCodeProof)
+            .toList();
+    return withWheelComparison(
+        new RebuildCheckResult(
+            WheelMatchLevel.COMPILED,
+            summary,
+            false,
+            wheelComparison.passesWithNotes(),
+            wheelComparison.causes().stream()
+                .filter(cause -> cause != MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                .toList(),
+            wheelComparison.remarks(),
+            findings));
+  }
+
+  /// Returns a copy with `mapper` applied to the findings of every check.
+  public WheelVerificationResult mapFindings(UnaryOperator<List<VerificationFinding>> mapper) {
+    return withWheelComparison(
+            wheelComparison.withFindings(mapper.apply(wheelComparison.findings())))
+        .withQuickCheck(
+            quickCheck.map(
+                quickResult -> quickResult.withFindings(mapper.apply(quickResult.findings()))))
+        .withCommitComparison(
+            commitComparison instanceof GitRepositoryCheckResult repositoryResult
+                ? repositoryResult.withFindings(mapper.apply(repositoryResult.findings()))
+                : commitComparison);
+  }
+
+  /// Returns a copy with the given votes of trusted builders, plus one vote for the local rebuild.
+  public WheelVerificationResult withVotesIncludingLocal(TrustedBuilderVotes builderVotes) {
+    return withVotes(builderVotes.withLocalVote(matchLevel(), summary()));
+  }
+
+  public WheelVerificationResult withPublicationStatus(WheelPublicationInfo.Status status) {
+    return withPublication(publication.withStatus(status));
+  }
+
+  public WheelVerificationResult withWheelComparison(WheelToSdistStageResult newComparison) {
+    return new WheelVerificationResult(
+        artifact,
+        newComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withLocalRebuild(LocalRebuildSummary newRebuild) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        newRebuild,
+        publication,
+        votes,
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withPublication(WheelPublicationInfo newPublication) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        newPublication,
+        votes,
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withVotes(TrustedBuilderVotes newVotes) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        Optional.of(newVotes),
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withCommitComparison(SdistToCommitStageResult newComparison) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        newComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withQuickCheck(Optional<QuickCheckResult> newQuickCheck) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        commitComparison,
+        newQuickCheck,
+        localRebuild,
+        publication,
+        votes,
+        requirementLocation);
+  }
+
+  public WheelVerificationResult withRequirementLocation(Optional<LineLocation> location) {
+    return new WheelVerificationResult(
+        artifact,
+        wheelComparison,
+        commitComparison,
+        quickCheck,
+        localRebuild,
+        publication,
+        votes,
+        location);
+  }
+
+  /// Returns true if the inputs for verifying this wheel came from the given kind of source, such
+  /// as asaman's lock file.
+  public boolean hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage kind) {
+    return localRebuild.inputs().filter(inputs -> inputs.kind() == kind).isPresent();
+  }
+
+  /// Creates the result for an output file of `asaman sync` that contradicts the project's lock
+  /// file or settings. The user cannot allow or accept this failure.
+  public static WheelVerificationResult ofSyncOutputMismatch(
+      DistributionFileId file, String reason) {
+    return of(
+        file,
+        WheelToSdistStageResult.of(
+            file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
+            reason,
+            List.of(MismatchOrFailureCause.NOT_IN_PLAN),
+            List.of(),
+            List.of()));
+  }
+}

@@ -1,0 +1,141 @@
+package org.asaman.proof.result.json;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FileTextExcerpt;
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MachineCodeEquivalenceReport;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The JSON representation of a [VerificationFinding].
+///
+/// @param hosted whether the published archive contains the file
+/// @param made whether the rebuilt wheel, sdist or commit used for comparison contains the file
+public record VerificationFindingJson(
+    String member,
+    FindingCategory concern,
+    boolean grave,
+    String what,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Optional<List<FindingPreviewLineSelector.Line>> preview,
+    List<DifferenceJson> differences,
+    Optional<FindingType> rule,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("explained-by")
+        Optional<String> explainedBy,
+    Optional<String> fact,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> namesake,
+    boolean hosted,
+    boolean made,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FileTextExcerpt> excerpt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MachineCodeEquivalenceReport> code,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FindingFingerprint> identity) {
+  /// The JSON representation of an [ArchiveDifference].
+  ///
+  /// @param place the location within the file, such as `line 12`
+  /// @param hosted the value in the published file
+  /// @param made the value in the rebuilt or source file
+  public record DifferenceJson(
+      ArchiveDifference.Kind kind, String place, String hosted, String made, List<String> lines) {}
+
+  public static List<VerificationFindingJson> fromFindings(List<VerificationFinding> findings) {
+    return findings.stream().map(VerificationFindingJson::of).toList();
+  }
+
+  public static List<VerificationFinding> toFindings(
+      List<List<VerificationFindingJson>> jsonLists) {
+    return jsonLists.stream()
+        .flatMap(List::stream)
+        .map(VerificationFindingJson::toFinding)
+        .toList();
+  }
+
+  private static VerificationFindingJson of(VerificationFinding finding) {
+    return new VerificationFindingJson(
+        finding.path(),
+        finding.category(),
+        finding.category().isSevere(),
+        ResultAndFindingFormatter.describeFinding(finding),
+        Optional.of(
+            FindingPreviewLineSelector.selectLines(
+                finding, FindingPreviewLineSelector.MAX_LINES_IN_JSON)),
+        finding.differences().stream()
+            .map(difference ->
+                new DifferenceJson(
+                    difference.kind(),
+                    difference.place(),
+                    difference.left(),
+                    difference.right(),
+                    difference.lines()))
+            .toList(),
+        Optional.of(finding.type()),
+        finding
+            .headlineDetail()
+            .filter(detail -> detail instanceof FindingHeadlineDetail.ExplainingRule)
+            .map(FindingHeadlineDetail::text),
+        finding
+            .headlineDetail()
+            .filter(detail -> !(detail instanceof FindingHeadlineDetail.ExplainingRule))
+            .map(FindingHeadlineDetail::text),
+        finding
+            .headlineDetail()
+            .filter(detail ->
+                finding.type() == FindingType.ADDED_FILE
+                    && detail instanceof FindingHeadlineDetail.SourceFile)
+            .map(FindingHeadlineDetail::text),
+        finding.existsInPublished(),
+        finding.existsInReference(),
+        finding.excerpt(),
+        finding.machineCodeReport(),
+        finding.fingerprint());
+  }
+
+  VerificationFinding toFinding() {
+    FindingType findingType = rule.orElse(FindingType.UNNAMED);
+    Optional<FindingHeadlineDetail> headlineDetail =
+        switch (findingType) {
+          case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE, SHARED_DESTINATION ->
+              fact.map(FindingHeadlineDetail.SourceFile::new);
+          case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
+              fact.map(FindingHeadlineDetail.ChangedDeclaration::new);
+          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingHeadlineDetail.NewCapability::new);
+          case OTHER_BUILDER -> fact.map(FindingHeadlineDetail.BuilderName::new);
+          case NOT_CHECKED -> fact.map(FindingHeadlineDetail.Remark::new);
+          case UNNAMED -> Optional.of(new FindingHeadlineDetail.Remark(what));
+          default ->
+              namesake
+                  .<FindingHeadlineDetail>map(FindingHeadlineDetail.SourceFile::new)
+                  .or(() -> fact.map(FindingHeadlineDetail.AddedLine::new))
+                  .or(() -> explainedBy.map(FindingHeadlineDetail.ExplainingRule::new));
+        };
+    List<ArchiveDifference> archiveDifferences =
+        differences.stream()
+            .map(difference ->
+                new ArchiveDifference(
+                    member,
+                    difference.kind,
+                    difference.place,
+                    difference.hosted,
+                    difference.made,
+                    difference.lines))
+            .toList();
+    return new VerificationFinding(
+        findingType,
+        concern,
+        member,
+        headlineDetail,
+        hosted,
+        made,
+        archiveDifferences,
+        excerpt,
+        code,
+        identity);
+  }
+}

@@ -1,0 +1,205 @@
+package org.asaman.proof.result.json;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.SdistToCommitStageResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelPublisherIdentity;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuiltWheelInfo;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// One wheel's verification result in the `asaman/verify/1` JSON format, which is used by reports,
+/// the cache and the server's database.
+///
+/// Fields may be added but never renamed or removed, so that stored results stay readable.
+public record WheelVerificationResultJson(
+    String name,
+    String version,
+    String filename,
+    String sha256,
+    WheelMatchLevel result,
+    String summary,
+    @JsonProperty("times-copied") boolean timesCopied,
+    Optional<Boolean> noted,
+    Optional<Boolean> published,
+    Optional<JsonNode> recipe,
+    List<MismatchOrFailureCause> causes,
+    List<String> detail,
+    List<VerificationFindingJson> members,
+    String backend,
+    int tries,
+    double seconds,
+    Optional<WheelPublisherIdentity> publisher,
+    Optional<RebuiltWheelInfo> rebuilt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> image,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TrustedBuilderVotes> votes,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
+        Optional<LineLocation> listedAt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuickCheckJson> contents,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GitRepositoryCheckResultJson> repository,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
+        Optional<String> earlierSdist) {
+  private static final JsonMapper JSON_MAPPER =
+      JsonMapper.builder()
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
+
+  /// The JSON representation of a [QuickCheckResult].
+  ///
+  /// @param plan `exact` if the build configuration fully determines the wheel's file list, or
+  ///   `open` if a build script can change the list. Absent in older results
+  public record QuickCheckJson(
+      VerificationResultLabel result,
+      String summary,
+      List<VerificationFindingJson> members,
+      List<WheelMemberSource> origins,
+      Optional<String> plan,
+      Optional<List<VerificationFindingJson>> notes) {
+    static QuickCheckJson of(QuickCheckResult quickCheck) {
+      return new QuickCheckJson(
+          quickCheck.label(),
+          quickCheck.summary(),
+          VerificationFindingJson.fromFindings(quickCheck.findingsWithoutNotes()),
+          quickCheck.memberSources(),
+          Optional.of(quickCheck.hasDynamicFileList() ? "open" : "exact"),
+          Optional.of(VerificationFindingJson.fromFindings(quickCheck.notes())));
+    }
+
+    QuickCheckResult toResult() {
+      return new QuickCheckResult(
+          VerificationFindingJson.toFindings(List.of(members, notes.orElse(List.of()))),
+          origins,
+          !plan.equals(Optional.of("exact")));
+    }
+  }
+
+  public static WheelVerificationResultJson of(WheelVerificationResult wheelResult) {
+    DistributionFileId artifact = wheelResult.artifact();
+    // The JSON format stores the quick check's findings under `contents`, so omit them from the
+    // top-level `members`.
+    WheelToSdistStageResult outcome =
+        wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
+            ? quickCheck.withFindings(List.of())
+            : wheelResult.wheelComparison();
+    LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
+    WheelPublicationInfo publication = wheelResult.publication();
+    return new WheelVerificationResultJson(
+        artifact.name(),
+        artifact.version(),
+        artifact.filename(),
+        artifact.sha256(),
+        outcome.matchLevel(),
+        outcome.summary(),
+        outcome.timestampsCopied(),
+        Optional.of(outcome.passesWithNotes()),
+        Optional.of(!wheelResult.isAltered())
+            .filter(_ ->
+                wheelResult.isAltered()
+                    || publication.status() == WheelPublicationInfo.Status.PUBLISHED),
+        rebuildSummary.recipe().map(RebuildRecipe::toJson),
+        outcome.causes(),
+        outcome.remarks(),
+        VerificationFindingJson.fromFindings(outcome.findings()),
+        rebuildSummary.wheelGenerator(),
+        rebuildSummary.attemptCount(),
+        rebuildSummary.duration().toMillis() / 1000.0,
+        publication.publisher(),
+        rebuildSummary.rebuiltWheel(),
+        rebuildSummary.manylinuxImage(),
+        publication.uploadTime(),
+        wheelResult.votes(),
+        wheelResult.requirementLocation(),
+        wheelResult.quickCheck().map(QuickCheckJson::of),
+        wheelResult.repositoryCheck().map(GitRepositoryCheckResultJson::of),
+        publication.yankReason(),
+        publication.lastVersionWithSdist().map(Version::toString));
+  }
+
+  public static String serialize(WheelVerificationResult wheelResult) {
+    return JSON_MAPPER.writeValueAsString(of(wheelResult));
+  }
+
+  public static WheelVerificationResult deserialize(String json) {
+    return JSON_MAPPER.readValue(json, WheelVerificationResultJson.class).toResult();
+  }
+
+  private WheelVerificationResult toResult() {
+    List<VerificationFinding> findings = VerificationFindingJson.toFindings(List.of(members));
+    Optional<QuickCheckResult> quickCheck = contents.map(QuickCheckJson::toResult);
+    WheelToSdistStageResult outcome =
+        result == WheelMatchLevel.UNKNOWN
+            ? new CheckNotRunResult(summary, causes, detail, findings)
+            : new RebuildCheckResult(
+                result,
+                summary,
+                timesCopied,
+                noted.orElseGet(this::inferNotedFromSummary),
+                causes,
+                detail,
+                findings);
+    boolean isQuickCheckOnly =
+        outcome instanceof CheckNotRunResult
+            && causes.contains(MismatchOrFailureCause.SCREENED_ONLY);
+    return new WheelVerificationResult(
+        new DistributionFileId(name, version, filename, sha256),
+        isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
+        repository
+            .<SdistToCommitStageResult>map(GitRepositoryCheckResultJson::toResult)
+            .orElse(new CheckNotRunResult("")),
+        quickCheck,
+        new LocalRebuildSummary(
+            backend,
+            recipe.filter(JsonNode::isObject).map(RebuildRecipe::fromJson),
+            rebuilt,
+            image,
+            tries,
+            Duration.ofMillis(Math.round(seconds * 1000))),
+        new WheelPublicationInfo(
+            published
+                .map(matchesPublishedFile ->
+                    matchesPublishedFile
+                        ? WheelPublicationInfo.Status.PUBLISHED
+                        : WheelPublicationInfo.Status.ALTERED)
+                .orElse(WheelPublicationInfo.Status.NOT_ASKED),
+            publisher,
+            uploaded,
+            yanked,
+            earlierSdist.flatMap(Version::tryParse),
+            List.of()),
+        votes,
+        listedAt);
+  }
+
+  /// Returns true if the summary text says that the wheel passed with informational findings.
+  /// Needed for stored results from rule version 10 or earlier, which lack the `noted` field.
+  private boolean inferNotedFromSummary() {
+    return summary.startsWith("passes with notes; otherwise ")
+        || summary.startsWith("inert files differ; ");
+  }
+}

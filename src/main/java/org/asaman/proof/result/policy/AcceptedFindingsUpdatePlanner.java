@@ -1,0 +1,144 @@
+package org.asaman.proof.result.policy;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.AcceptedFinding.Check;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Determines which entries `--accept` adds to and removes from a project's file of accepted
+/// findings.
+public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
+  /// Re-evaluates the run, adding the quick check results that cached rebuilds replaced. This
+  /// reveals the failures that `--quick` would report on a machine with an empty cache.
+  public VerificationRunResult evaluateAsIfUncached() {
+    return policy.evaluate(
+        run.results().stream()
+            .flatMap(wheel ->
+                run.coverage().isQuickCheck()
+                        && wheel.wheelComparison() instanceof RebuildCheckResult
+                        && wheel.votes().isEmpty()
+                        && !wheel.isAltered()
+                    ? includeQuickCheckResult(wheel)
+                    : Stream.of(wheel))
+            .toList(),
+        VerificationCoverage.NONE);
+  }
+
+  /// Returns the distinct policy violations of the wheels that the user can accept but has not yet
+  /// accepted.
+  public static List<PolicyViolation> findUnacceptedViolations(
+      List<WheelWithPolicyDecisions> wheels) {
+    Set<List<?>> seenKeys = new HashSet<>();
+    return wheels.stream()
+        .flatMap(WheelWithPolicyDecisions::decisions)
+        .flatMap(decision -> decision.violations().unacceptedViolations().stream())
+        .filter(violation ->
+            seenKeys.add(
+                List.of(
+                    violation.subject(),
+                    violation.check().appliesTo(Check.QUICK) ? Check.QUICK : violation.check())))
+        .toList();
+  }
+
+  /// Returns the accepted findings that no longer apply. A finding is only returned if this run
+  /// checked every wheel that the finding could apply to.
+  ///
+  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
+  ///   install a package
+  public Set<AcceptedFinding> findObsoleteAcceptedFindings(
+      Predicate<ProjectName> mayBeRequiredElsewhere) {
+    Map<String, List<WheelVerificationResult>> wheelsByPackage =
+        run.results().stream()
+            .collect(Collectors.groupingBy(wheel -> wheel.artifact().normalizedName()));
+    Set<String> skippedPackages =
+        run.coverage().skippedItems().stream()
+            .map(VerificationCoverage.SkippedItem::normalizedName)
+            .collect(Collectors.toSet());
+    Set<AcceptedFinding> usedFindings =
+        run.results().stream()
+            .flatMap(this::findNeededAcceptedFindings)
+            .collect(Collectors.toSet());
+    return policy.config().acceptedFindings().stream()
+        .filter(acceptedFinding ->
+            !usedFindings.contains(acceptedFinding)
+                && !skippedPackages.contains(acceptedFinding.name().value())
+                && !mayBeRequiredElsewhere.test(acceptedFinding.name()))
+        .filter(acceptedFinding ->
+            wheelsByPackage.getOrDefault(acceptedFinding.name().value(), List.of()).stream()
+                .allMatch(wheel -> hasRelevantCheckRun(acceptedFinding, wheel)))
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the accepted findings that the wheel needs under `--strict`, with or without a
+  /// rebuild.
+  private Stream<AcceptedFinding> findNeededAcceptedFindings(WheelVerificationResult result) {
+    WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
+    List<PolicyViolation> violations = new ArrayList<>(PolicyViolation.findUpdateViolations(wheel));
+    wheel
+        .repositoryCheck()
+        .map(PolicyViolation::findRepositoryViolations)
+        .ifPresent(violations::addAll);
+    for (WheelMatchLevel requiredLevel : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {
+      includeQuickCheckResult(wheel)
+          .forEach(checkResult ->
+              violations.addAll(
+                  PolicyViolation.findWheelViolations(
+                      checkResult, requiredLevel, VerificationStrictness.STRICT)));
+    }
+    return ViolationsByAcceptance.partition(wheel, violations, policy.config().acceptedFindings())
+        .acceptedViolations()
+        .values()
+        .stream();
+  }
+
+  private static Stream<WheelVerificationResult> includeQuickCheckResult(
+      WheelVerificationResult wheel) {
+    return Stream.concat(
+        Stream.of(wheel), wheel.quickCheck().map(wheel::withWheelComparison).stream());
+  }
+
+  private boolean hasRelevantCheckRun(
+      AcceptedFinding acceptedFinding, WheelVerificationResult wheel) {
+    return !wheel.isAltered()
+        && switch (acceptedFinding.check()) {
+          case QUICK ->
+              wheel.quickCheck().isPresent()
+                  || (acceptedFinding.subject() instanceof AcceptedFinding.Cause
+                      && Stream.of(
+                              MismatchOrFailureCause.NO_SDIST,
+                              MismatchOrFailureCause.DIRECT_REFERENCE)
+                          .anyMatch(wheel::hasCause));
+          case REBUILD ->
+              !run.coverage().isQuickCheck()
+                  && wheel.matchLevel() != WheelMatchLevel.UNKNOWN
+                  && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true);
+          // Only a `--quick` run can show that the entry is obsolete. A full run builds the commit,
+          // which may resolve findings that `--quick` still reports.
+          case REPOSITORY ->
+              run.coverage().isQuickCheck()
+                  && wheel
+                      .repositoryCheck()
+                      .filter(repositoryResult -> repositoryResult.problems().isEmpty())
+                      .isPresent();
+          case UPDATE ->
+              !WheelName.tryParse(acceptedFinding.seenIn())
+                  .map(WheelName::release)
+                  .equals(wheel.artifact().release());
+        };
+  }
+}

@@ -1,0 +1,84 @@
+package org.asaman.proof.result.policy;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Applies one policy to several projects, each with its own accepted findings. A wheel must pass
+/// in every project that installs the wheel.
+///
+/// @param projects the projects of the run; wheels that no project lists are assigned to the first
+///   project
+public record MultiProjectVerificationPolicy(
+    VerificationPolicy policy,
+    List<MultiProjectVerificationPolicy.ProjectAcceptedFindings> projects) {
+  /// The findings that one project has accepted.
+  ///
+  /// @param file the file that stores the accepted findings
+  /// @param listsDistribution tests whether the project depends on a wheel or release
+  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
+  ///   install a package
+  public record ProjectAcceptedFindings(
+      Path file,
+      List<AcceptedFinding> acceptedFindings,
+      Predicate<DistributionFileId> listsDistribution,
+      Predicate<ProjectName> mayBeRequiredElsewhere) {}
+
+  /// Returns a policy with only the findings that every project has accepted, for use while the
+  /// checks run.
+  public VerificationPolicy sharedPolicy() {
+    List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
+    projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
+    return new VerificationPolicy(
+        policy.requiredLevel(), policy.config().withAcceptedFindings(commonFindings));
+  }
+
+  public VerificationRunResult evaluate(VerificationRunResult run) {
+    return new VerificationRunResult(
+        run.results().stream().map(this::evaluate).toList(), run.coverage());
+  }
+
+  private WheelWithPolicyDecisions evaluate(WheelVerificationResult wheel) {
+    List<WheelWithPolicyDecisions> projectDecisions =
+        findProjectsUsing(wheel).stream()
+            .map(project -> policyFor(project).evaluate(wheel))
+            .toList();
+    return projectDecisions.stream()
+        .filter(WheelWithPolicyDecisions::fails)
+        .findFirst()
+        .orElse(projectDecisions.getFirst());
+  }
+
+  /// Creates the planner that updates one project's accepted findings, using only the results of
+  /// that project's wheels.
+  public AcceptedFindingsUpdatePlanner createUpdatePlanner(
+      ProjectAcceptedFindings project, VerificationRunResult run) {
+    VerificationPolicy projectPolicy = policyFor(project);
+    return new AcceptedFindingsUpdatePlanner(
+        projectPolicy,
+        projectPolicy.evaluate(
+            run.results().stream()
+                .filter(wheel -> findProjectsUsing(wheel).contains(project))
+                .toList(),
+            run.coverage()));
+  }
+
+  private List<ProjectAcceptedFindings> findProjectsUsing(WheelVerificationResult wheel) {
+    List<ProjectAcceptedFindings> matchingProjects =
+        projects.stream()
+            .filter(project -> project.listsDistribution().test(wheel.artifact()))
+            .toList();
+    return matchingProjects.isEmpty() ? List.of(projects.getFirst()) : matchingProjects;
+  }
+
+  private VerificationPolicy policyFor(ProjectAcceptedFindings project) {
+    return new VerificationPolicy(
+        policy.requiredLevel(), policy.config().withAcceptedFindings(project.acceptedFindings()));
+  }
+}

@@ -1,0 +1,17 @@
+package org.asaman.proof.result.policy;
+
+/// The policy's verdict on the result of a comparison. Only `UNCONFIRMED` and `FAILS` fail a run.
+public enum PolicyDecisionStatus {
+  /// The result meets the policy's requirements.
+  PASSES,
+  /// The result would fail, but an allow entry in the settings permits it.
+  ALLOWED,
+  /// The result would fail, but the user has accepted every finding.
+  ACCEPTED,
+  /// There is nothing to compare, for example because the release has no wheel and the installer
+  /// builds the sdist itself.
+  NOT_COUNTED,
+  /// No mismatch was found, but too few trusted builders confirm the wheel.
+  UNCONFIRMED,
+  FAILS
+}

@@ -1,0 +1,308 @@
+package org.asaman.proof.result.policy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.UsedRebuildInputs;
+
+/// Decides whether verification results pass, given the settings and the accepted findings. Exit
+/// codes and the server rely only on these decisions. This class performs no I/O.
+///
+/// @param requiredLevel the worst match level that passes
+public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
+  /// Failure causes that the user cannot accept. They indicate a possible error in the run itself,
+  /// a file removed from the index, or a locally built wheel that was modified.
+  private static final Set<MismatchOrFailureCause> UNACCEPTABLE_CAUSES =
+      Set.of(
+          MismatchOrFailureCause.NO_ANSWER,
+          MismatchOrFailureCause.UNREADABLE,
+          MismatchOrFailureCause.NOT_IN_INDEX,
+          MismatchOrFailureCause.OLD_PYTHON,
+          MismatchOrFailureCause.CHANGED);
+
+  /// Creates the policy from the settings. A match level required on the command line overrides the
+  /// configured level.
+  public static VerificationPolicy of(
+      Optional<VerificationResultLabel> commandLineLevel, VerificationConfig config) {
+    return new VerificationPolicy(
+        commandLineLevel
+            .or(config::require)
+            .map(WheelMatchLevel::fromLabel)
+            .orElse(WheelMatchLevel.COMPILED),
+        config);
+  }
+
+  public VerificationStrictness strictness() {
+    return config.isEnabled(BooleanVerificationSetting.STRICT)
+        ? VerificationStrictness.STRICT
+        : requiredLevel != WheelMatchLevel.COMPILED
+            ? VerificationStrictness.NOTES_FAIL
+            : VerificationStrictness.DEFAULT;
+  }
+
+  public boolean requiresRepository() {
+    return config.isEnabled(BooleanVerificationSetting.REPOSITORY);
+  }
+
+  public VerificationRunResult evaluate(
+      List<WheelVerificationResult> results, VerificationCoverage coverage) {
+    return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
+  }
+
+  public WheelWithPolicyDecisions evaluate(WheelVerificationResult originalResult) {
+    WheelVerificationResult result = strictness().apply(originalResult);
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision =
+        switch (result.commitComparison()) {
+          case CheckNotRunResult _ -> Optional.empty();
+          case GitRepositoryCheckResult repositoryResult ->
+              result
+                  .artifact()
+                  .release()
+                  .filter(_ -> requiresRepository())
+                  .map(release -> evaluateRepositoryCheck(result, release, repositoryResult));
+        };
+    boolean isRepositoryVerified =
+        repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
+    return new WheelWithPolicyDecisions(
+        result, evaluateWheelComparison(result, isRepositoryVerified), repositoryDecision);
+  }
+
+  /// Decides whether the comparison of the wheel with its sdist passes. A failing result is checked
+  /// against the allow entries first, then against the accepted findings.
+  private VerificationPolicyDecision<WheelToSdistStageResult> evaluateWheelComparison(
+      WheelVerificationResult wheel, boolean isRepositoryVerified) {
+    PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
+    WheelToSdistStageResult comparison = wheel.effectiveWheelComparison();
+    List<VerificationConfig.AllowEntry> allowEntries = List.of();
+    List<PolicyViolation> violations = new ArrayList<>();
+    if (status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED) {
+      allowEntries =
+          findAllowEntry(wheel)
+              .filter(_ -> mayBeAllowed(wheel))
+              // An allow entry without a hash covers only the published wheels of a release, not
+              // locally built wheels.
+              .filter(allowEntry ->
+                  allowEntry.sha256().isPresent()
+                      || wheel.localRebuild().inputs().isEmpty()
+                      || wheel.publication().status() == WheelPublicationInfo.Status.PUBLISHED)
+              .stream()
+              .toList();
+      if (!allowEntries.isEmpty()) {
+        status = PolicyDecisionStatus.ALLOWED;
+      } else if (status == PolicyDecisionStatus.FAILS && mayBeAccepted(wheel)) {
+        violations.addAll(PolicyViolation.findWheelViolations(wheel, requiredLevel, strictness()));
+      } else {
+        return new VerificationPolicyDecision<>(
+            status, comparison, List.of(), ViolationsByAcceptance.NONE);
+      }
+    }
+    if (strictness() == VerificationStrictness.STRICT) {
+      violations.addAll(PolicyViolation.findUpdateViolations(wheel));
+    }
+    if (violations.isEmpty()) {
+      return new VerificationPolicyDecision<>(
+          status, comparison, allowEntries, ViolationsByAcceptance.NONE);
+    }
+    ViolationsByAcceptance partitionedViolations =
+        ViolationsByAcceptance.partition(wheel, violations, config.acceptedFindings());
+    Set<VerificationFinding> acceptedFindings = partitionedViolations.acceptedFindings();
+    WheelToSdistStageResult remainingResult =
+        comparison.withFindings(
+            comparison.findings().stream()
+                .filter(finding -> !acceptedFindings.contains(finding))
+                .toList());
+    return new VerificationPolicyDecision<>(
+        partitionedViolations.areAllAccepted()
+            ? PolicyDecisionStatus.ACCEPTED
+            : PolicyDecisionStatus.FAILS,
+        remainingResult,
+        List.of(),
+        partitionedViolations);
+  }
+
+  private PolicyDecisionStatus determineInitialStatus(
+      WheelVerificationResult wheel, boolean isRepositoryVerified) {
+    boolean isQuorumSatisfied = wheel.votes().map(TrustedBuilderVotes::reachesQuorum).orElse(true);
+    boolean isPureWheel = wheel.artifact().filename().endsWith("-none-any.whl");
+    return switch (wheel.wheelComparison()) {
+      case RebuildCheckResult rebuild
+          when !rebuild.matchLevel().isAtLeastAsGoodAs(requiredLevel)
+              || strictness().rejectsMachineCodeProof(rebuild) ->
+          PolicyDecisionStatus.FAILS;
+      case RebuildCheckResult _ ->
+          isQuorumSatisfied ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.UNCONFIRMED;
+      case QuickCheckResult quickCheck ->
+          toMatchLevel(quickCheck).isAtLeastAsGoodAs(requiredLevel)
+              ? PolicyDecisionStatus.PASSES
+              : PolicyDecisionStatus.FAILS;
+      case CheckNotRunResult _ when wheel.hasCause(MismatchOrFailureCause.QUARANTINED) ->
+          PolicyDecisionStatus.FAILS;
+      // A wheel without an sdist can pass by matching the commit directly.
+      case CheckNotRunResult _
+          when wheel.isComparedWithCommit()
+              && isRepositoryVerified
+              && isQuorumSatisfied
+              && bestLevelWithoutRebuild(!isPureWheel).isAtLeastAsGoodAs(requiredLevel) ->
+          PolicyDecisionStatus.PASSES;
+      case CheckNotRunResult _
+          when wheel.hasCause(MismatchOrFailureCause.NO_WHEEL)
+              || wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY) ->
+          PolicyDecisionStatus.NOT_COUNTED;
+      case CheckNotRunResult _ ->
+          isQuorumSatisfied || wheel.votes().orElseThrow().includesLocalRebuild()
+              ? PolicyDecisionStatus.FAILS
+              : PolicyDecisionStatus.UNCONFIRMED;
+    };
+  }
+
+  private static WheelMatchLevel toMatchLevel(QuickCheckResult quickCheck) {
+    return quickCheck.isExplainedBySdist()
+        ? bestLevelWithoutRebuild(quickCheck.hasMachineCode())
+        : WheelMatchLevel.DIFFERS;
+  }
+
+  static WheelMatchLevel bestLevelWithoutRebuild(boolean hasMachineCode) {
+    return hasMachineCode ? WheelMatchLevel.COMPILED : WheelMatchLevel.REPACKED;
+  }
+
+  /// Finds an allow entry that permits the wheel's result. For example, an entry for `differs` also
+  /// permits a failed quick check.
+  private Optional<VerificationConfig.AllowEntry> findAllowEntry(WheelVerificationResult wheel) {
+    List<VerificationResultLabel> labels =
+        wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+            ? List.of(
+                quickCheck.label(),
+                toMatchLevel(quickCheck).label(),
+                VerificationResultLabel.DIFFERS)
+            : List.of(
+                wheel.matchLevel().label(), wheel.matchLevel().withoutMachineCodeProof().label());
+    DistributionFileId file = wheel.artifact();
+    Optional<VerificationConfig.AllowEntry> releaseEntry =
+        file.release().flatMap(release -> findAllowEntry(release, labels, file.sha256()));
+    return releaseEntry.isEmpty() && wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
+        ? config.findUnversionedAllowEntry(ProjectName.of(file.name()))
+        : releaseEntry;
+  }
+
+  private Optional<VerificationConfig.AllowEntry> findAllowEntry(
+      Release release, List<VerificationResultLabel> labels, String sha256) {
+    return labels.stream()
+        .flatMap(label -> config.findAllowEntry(release, label, sha256).stream())
+        .findFirst();
+  }
+
+  private static boolean mayBeAllowed(WheelVerificationResult wheel) {
+    // An allow entry for an `unknown` result must not override trusted builders that dispute the
+    // wheel.
+    boolean isDisputedByBuilders =
+        wheel.wheelComparison() instanceof CheckNotRunResult
+            && wheel
+                .votes()
+                .filter(votes -> !votes.groupDissentersByReason().isEmpty())
+                .isPresent();
+    return wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
+        || (wheel.artifact().release().isPresent()
+            && !wheel.hasCause(MismatchOrFailureCause.QUARANTINED)
+            && !wheel.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
+            && !wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
+            && !wheel.isAltered()
+            && !isDisputedByBuilders);
+  }
+
+  private static boolean mayBeAccepted(WheelVerificationResult wheel) {
+    return mayBeAllowed(wheel)
+        && UNACCEPTABLE_CAUSES.stream().noneMatch(wheel::hasCause)
+        && (!wheel.artifact().sha256().isEmpty()
+            || wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE));
+  }
+
+  /// Decides whether the comparison of the sdist with its commit passes. Applies allow entries for
+  /// paths first, then accepted findings, then an allow entry for the whole release.
+  private VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
+      WheelVerificationResult wheel, Release release, GitRepositoryCheckResult repositoryResult) {
+    List<VerificationConfig.AllowEntry> usedAllowEntries = new ArrayList<>(config.allow());
+    usedAllowEntries.removeIf(entry ->
+        !entry.name().equals(release.name())
+            || repositoryResult.blockingFindings().stream()
+                .noneMatch(finding -> allowsFinding(entry, finding)));
+    GitRepositoryCheckResult resultWithoutAllowedFiles =
+        repositoryResult.withoutAccepted(
+            finding -> usedAllowEntries.stream().anyMatch(entry -> allowsFinding(entry, finding)),
+            _ -> false);
+
+    // Nothing can be accepted if the release could not be read or a fetch failed, because the
+    // findings are incomplete.
+    boolean isCheckIncomplete =
+        resultWithoutAllowedFiles.isTransientFailure()
+            || (resultWithoutAllowedFiles.comparedFile().isEmpty()
+                && resultWithoutAllowedFiles.source().isEmpty());
+    ViolationsByAcceptance partitionedViolations =
+        isCheckIncomplete || wheel.isAltered()
+            ? ViolationsByAcceptance.NONE
+            : ViolationsByAcceptance.partition(
+                wheel,
+                PolicyViolation.findRepositoryViolations(resultWithoutAllowedFiles),
+                config.acceptedFindings());
+    GitRepositoryCheckResult remainingResult =
+        resultWithoutAllowedFiles.withoutAccepted(
+            partitionedViolations.acceptedFindings()::contains,
+            problem ->
+                partitionedViolations
+                    .acceptedViolations()
+                    .containsKey(
+                        PolicyViolation.fromRepositoryProblem(resultWithoutAllowedFiles, problem)));
+    if (partitionedViolations.areAllAccepted()) {
+      return new VerificationPolicyDecision<>(
+          PolicyDecisionStatus.ACCEPTED, remainingResult, usedAllowEntries, partitionedViolations);
+    }
+
+    if (!remainingResult.isVerified()) {
+      Optional<VerificationConfig.AllowEntry> allowEntry =
+          findAllowEntry(
+              release,
+              List.of(remainingResult.label(), VerificationResultLabel.REPOSITORY_DIFFERS),
+              remainingResult.comparedFileOrEmpty().sha256());
+      if (allowEntry.isEmpty()) {
+        return new VerificationPolicyDecision<>(
+            PolicyDecisionStatus.FAILS, remainingResult, usedAllowEntries, partitionedViolations);
+      }
+      usedAllowEntries.add(allowEntry.get());
+    }
+    return new VerificationPolicyDecision<>(
+        usedAllowEntries.isEmpty() ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.ALLOWED,
+        remainingResult,
+        usedAllowEntries,
+        ViolationsByAcceptance.NONE);
+  }
+
+  /// Returns true if the allow entry covers the finding's path. A file that exists in the commit
+  /// must be listed exactly, so that a wildcard cannot allow changes to committed files.
+  private static boolean allowsFinding(
+      VerificationConfig.AllowEntry allowEntry, VerificationFinding finding) {
+    return allowEntry.paths().stream()
+        .anyMatch(glob ->
+            finding.existsInReference()
+                ? glob.text().equals(finding.path())
+                : glob.matches(finding.path()));
+  }
+}

@@ -1,0 +1,28 @@
+package org.asaman.proof.result.policy;
+
+import java.util.List;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
+public record VerificationRunResult(
+    List<WheelWithPolicyDecisions> evaluatedWheels, VerificationCoverage coverage) {
+  /// Returns true if no wheel fails the policy, which means exit code 0.
+  public boolean passes() {
+    return evaluatedWheels.stream().noneMatch(WheelWithPolicyDecisions::fails);
+  }
+
+  public List<WheelVerificationResult> results() {
+    return evaluatedWheels.stream().map(WheelWithPolicyDecisions::result).toList();
+  }
+
+  /// Returns the distinct allow entries that permitted a result in this run.
+  public List<VerificationConfig.AllowEntry> usedAllowEntries() {
+    return evaluatedWheels.stream()
+        .flatMap(WheelWithPolicyDecisions::decisions)
+        .flatMap(decision -> decision.allowEntries().stream())
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,66 @@
+package org.asaman.proof.result.recipe;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+
+/// The settings with which `asaman build --release --hermetic` built a wheel. The constructor
+/// validates the values, because they come from an untrusted sdist or rebuild recipe.
+///
+/// @param toolchain the toolchain specification, including the Python version
+/// @param packages the toolchain's conda-forge packages, with hashes
+/// @param switches the environment variables that are set to `1` for the build
+/// @param platform the platform tag requested for wheel repair, or `auto`
+/// @param epoch the value of `SOURCE_DATE_EPOCH`
+public record HermeticRebuildSettings(
+    String toolchain,
+    List<String> packages,
+    List<String> switches,
+    String platform,
+    boolean strip,
+    long epoch) {
+  public HermeticRebuildSettings {
+    RebuildRecipe.requireMatch(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
+    switches.forEach(PackagePins::requireValidSwitch);
+    RebuildRecipe.requireMatch(
+        platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM_TAG_REGEX);
+    if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
+  }
+
+  public PinnedToolchain parseToolchain() {
+    return PinnedToolchain.parse(toolchain, packages);
+  }
+
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder rebuilder,
+      SourcePackage source,
+      PublishedWheelRebuilder.ToolSelection tools)
+      throws InterruptedException {
+    return rebuilder
+        .withHermeticToolchain(parseToolchain(), epoch)
+        .buildAndRepair(
+            source.with(new PackagePins(List.of(), switches)),
+            tools,
+            new WheelRepairSettings(Optional.of(platform), strip));
+  }
+
+  /// Returns a report line that lists the conda-forge packages and environment variables used for
+  /// the rebuild.
+  public String describeToolchain() {
+    return "was rebuilt with the packages of conda-forge that its source pins: "
+        + parseToolchain().packages().stream()
+            .map(CondaPackage::displayName)
+            .sorted()
+            .collect(Collectors.joining(", "))
+        + switches.stream().map(name -> "; " + name + "=1").collect(Collectors.joining());
+  }
+}

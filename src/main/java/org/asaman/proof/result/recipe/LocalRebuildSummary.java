@@ -1,0 +1,56 @@
+package org.asaman.proof.result.recipe;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/// Describes the attempts to rebuild a wheel on this machine.
+///
+/// @param wheelGenerator the tool that built the published wheel, according to the wheel's metadata
+/// @param recipe the build settings that gave the closest match
+/// @param manylinuxImage the manylinux image family whose compiler built the published wheel; set
+///   if the machine code was not proven equivalent
+public record LocalRebuildSummary(
+    String wheelGenerator,
+    Optional<RebuildRecipe> recipe,
+    Optional<RebuiltWheelInfo> rebuiltWheel,
+    Optional<String> manylinuxImage,
+    int attemptCount,
+    Duration duration,
+    Optional<UsedRebuildInputs> inputs) {
+  public LocalRebuildSummary(
+      String wheelGenerator,
+      Optional<RebuildRecipe> recipe,
+      Optional<RebuiltWheelInfo> rebuiltWheel,
+      Optional<String> manylinuxImage,
+      int attemptCount,
+      Duration duration) {
+    this(
+        wheelGenerator,
+        recipe,
+        rebuiltWheel,
+        manylinuxImage,
+        attemptCount,
+        duration,
+        Optional.empty());
+  }
+
+  public static final LocalRebuildSummary NONE =
+      new LocalRebuildSummary(
+          "", Optional.empty(), Optional.empty(), Optional.empty(), 0, Duration.ZERO);
+
+  public LocalRebuildSummary withoutRecipe() {
+    return new LocalRebuildSummary(
+        wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
+  }
+
+  public LocalRebuildSummary withInputs(UsedRebuildInputs usedInputs) {
+    return new LocalRebuildSummary(
+        wheelGenerator,
+        recipe,
+        rebuiltWheel,
+        manylinuxImage,
+        attemptCount,
+        duration,
+        Optional.of(usedInputs));
+  }
+}

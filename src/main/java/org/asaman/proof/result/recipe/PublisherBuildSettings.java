@@ -1,0 +1,380 @@
+package org.asaman.proof.result.recipe;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.engine.toolchain.conda.PackagePins;
+
+/// The settings of the publisher's build, as inferred from the published wheel.
+///
+/// @param sourceDateEpoch the value of `SOURCE_DATE_EPOCH`; empty to leave the variable unset
+/// @param sourceFiles the permissions and timestamps of the source files
+/// @param zipSystem the host system recorded in zip entries: 3 for Unix, 0 for FAT (Windows)
+/// @param extensions true to build the package's extension modules
+/// @param switches the environment variables to set to `1` to enable extension modules
+/// @param mypyc the modules to compile with mypyc, if no environment variable enables mypyc
+/// @param platform the platform tag for `auditwheel repair` in the build image, as in cibuildwheel
+/// @param canonicalTime the timestamp of all files, if asaman normalized the published wheel
+/// @param folder the source directory in the publisher's container, if not `/project`
+public record PublisherBuildSettings(
+    FrontEnd frontEnd,
+    List<String> options,
+    @JsonInclude Optional<Long> sourceDateEpoch,
+    String umask,
+    SourceFileAttributes sourceFiles,
+    int zipSystem,
+    boolean extensions,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> switches,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> mypyc,
+    Optional<String> platform,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> folder) {
+  /// The usual source directories in publishers' build containers: `/project` for cibuildwheel and
+  /// `/io` for manylinux scripts.
+  public static final List<String> COMMON_SOURCE_DIRECTORIES = List.of("/project", "/io");
+
+  public static final String STABLE_ABI_OPTION = "--py-limited-api";
+
+  /// The permission bits that Python reports for most files on Windows. Executable bits from the
+  /// sdist are added to this mode, so that a wheel cannot drop them by claiming a Windows build.
+  private static final int WINDOWS_FILE_MODE = 0666;
+
+  /// Matches a Python tag such as `py3` or `cp38`, the only kind of option value that may be passed
+  /// to `bdist_wheel`.
+  public static final String PYTHON_TAG_REGEX = "(py|cp|pp)[0-9]{1,3}";
+
+  private static final String BDIST_WHEEL_OPTION_REGEX =
+      "--universal|--python-tag|--py-limited-api|" + PYTHON_TAG_REGEX;
+
+  public static final String PLATFORM_TAG_REGEX =
+      "(manylinux(1|2010|2014|_\\d+_\\d+)|musllinux_\\d+_\\d+)_[a-z0-9_]+";
+
+  /// Matches the path of a Python module in a wheel, such as `pkg/util.py`.
+  public static final String MODULE_PATH_REGEX = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
+
+  public PublisherBuildSettings {
+    options = List.copyOf(options);
+    switches = List.copyOf(switches);
+    mypyc = List.copyOf(mypyc);
+    mypyc.forEach(path -> RebuildRecipe.requireMatch(path, MODULE_PATH_REGEX));
+    switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
+    options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
+    if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
+    RebuildRecipe.requireMatch(umask, "0[0-7]{2}");
+    folder.ifPresent(
+        path -> RebuildRecipe.requireMatch(path, RebuildCompilerSettings.DIRECTORY_REGEX));
+    platform.ifPresent(tag -> RebuildRecipe.requireMatch(tag, PLATFORM_TAG_REGEX));
+  }
+
+  /// Returns the settings of asaman's own reproducible builds, in which every file gets the
+  /// timestamp `epoch`.
+  public static PublisherBuildSettings ofCanonicalBuild(long epoch) {
+    return createDefault(epoch, SourceFileAttributes.PLAIN, Optional.of(epoch));
+  }
+
+  /// Returns the settings of a pip build, in which the source files keep the permissions and
+  /// timestamps from the sdist.
+  public static PublisherBuildSettings ofPipBuild() {
+    return createDefault(
+        BuildSettings.DEFAULT_EPOCH, SourceFileAttributes.FILTERED, Optional.empty());
+  }
+
+  private static PublisherBuildSettings createDefault(
+      long epoch, SourceFileAttributes fileAttributes, Optional<Long> canonicalTime) {
+    return new PublisherBuildSettings(
+        FrontEnd.PEP517,
+        List.of(),
+        Optional.of(epoch),
+        "022",
+        fileAttributes,
+        3,
+        true,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        canonicalTime,
+        Optional.empty());
+  }
+
+  /// The way in which a wheel build is invoked.
+  public enum FrontEnd {
+    /// Calls the backend's PEP 517 hooks, as pip and `python -m build` do.
+    PEP517,
+    /// Runs `setup.py bdist_wheel`.
+    BDIST_WHEEL;
+
+    /// Returns the name used in rebuild recipe files, such as `bdist_wheel`.
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Selects the permissions and timestamps that the source files have during a build.
+  public enum SourceFileAttributes {
+    /// Uses the permissions and timestamps from the sdist, without write permission for group and
+    /// others. This matches the `data` filter of Python's `tarfile`.
+    FILTERED,
+    /// Uses the permissions and timestamps from the sdist unchanged.
+    AS_PACKED,
+    /// Uses mode 0644 or 0755, and the same timestamp for all files.
+    PLAIN;
+
+    /// Returns the name used in rebuild recipe files, such as `as-packed`.
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// Builds a wheel from the source with these settings.
+  ///
+  /// @param sdistListing supplies the permissions and timestamps of the source files
+  /// @param publisherBuildTime the time at which the published wheel was built
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder rebuilder,
+      SourcePackage source,
+      SdistFileListing sdistListing,
+      PublishedWheelRebuilder.ToolSelection tools,
+      Optional<Instant> publisherBuildTime,
+      Optional<RebuildCompilerSettings> compilerSettings)
+      throws InterruptedException {
+    BuildVariant variant = createBuildVariant(source, sdistListing);
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        compilerSettings
+            .flatMap(RebuildCompilerSettings::parseToolchain)
+            .map(rebuilder::withToolchain)
+            .orElse(rebuilder)
+            .build(
+                BuildToolVersionConstrainer.addBuildConstraints(source, tools),
+                BuildToolVersionConstrainer.selectAdditionalTools(
+                    source, tools, impliedBuildTools(source)),
+                compilerSettings
+                    .map(settings -> settings.applyTo(variant, source.cargo(), publisherBuildTime))
+                    .orElse(variant));
+    return canonicalTime
+        .map(time -> rebuilder.canonicalize(source, rebuiltWheel, time))
+        .orElse(rebuiltWheel);
+  }
+
+  /// Rejects the tool selection if it contains a build tool that neither the source nor these
+  /// settings require.
+  public void validateBuildTools(
+      PublishedWheelRebuilder rebuilder,
+      SourcePackage source,
+      SdistFileListing sdistListing,
+      PublishedWheelRebuilder.ToolSelection.Exact tools)
+      throws InterruptedException {
+    rebuilder.checkUntrustedTools(
+        source, tools, impliedBuildTools(source), createBuildVariant(source, sdistListing));
+  }
+
+  /// Returns the build tools that these settings need even if the source does not declare them,
+  /// such as `mypy` for mypyc.
+  private Set<String> impliedBuildTools(SourcePackage source) {
+    Set<String> tools = new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
+    if (!mypyc.isEmpty()) {
+      tools.add("mypy");
+    }
+    if (!mypyc.isEmpty() || source.buildSystem().backend().startsWith("setuptools")) {
+      tools.addAll(List.of("setuptools", "wheel"));
+    }
+    return tools;
+  }
+
+  private BuildVariant createBuildVariant(SourcePackage source, SdistFileListing sdistListing) {
+    BuildVariant variant =
+        BuildVariant.NONE
+            .withUmask(umask)
+            .withRunnerOption("members", collectModesAndTimestamps(sdistListing))
+            .withRunnerOption("zip_system", zipSystem)
+            .withRunnerOption("extensions", extensions)
+            .withoutVariable("SOURCE_DATE_EPOCH");
+    if (frontEnd == FrontEnd.BDIST_WHEEL) {
+      variant = variant.withRunnerOption("bdist_wheel", options);
+    }
+    if (options.contains(STABLE_ABI_OPTION)) {
+      variant =
+          variant
+              .withVariable("EXTENSION_HELPERS_PY_LIMITED_API", options.getLast())
+              .withVariable("SKBUILD_WHEEL_PY_API", options.getLast());
+    }
+    if (sourceDateEpoch.isPresent()) {
+      variant = variant.withVariable("SOURCE_DATE_EPOCH", sourceDateEpoch.get().toString());
+    }
+    if (!extensions) {
+      // Many build scripts skip their extension modules if `PURE` or `<NAME>_NO_EXTENSIONS` is set.
+      String variablePrefix = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
+      variant =
+          variant.withVariable("PURE", "1").withVariable(variablePrefix + "_NO_EXTENSIONS", "1");
+    }
+    for (String name : switches) {
+      variant = variant.withVariable(name, "1");
+    }
+    if (!mypyc.isEmpty()) {
+      variant = variant.withRunnerOption("with_mypyc", mypyc);
+    }
+    if (platform.isPresent()) {
+      variant =
+          variant
+              .withRunnerOption("platform", platform.get())
+              .withVariable(
+                  "CPPFLAGS",
+                  "-ffile-prefix-map="
+                      + PublishedWheelRebuilder.sourceFolder(source)
+                      + "="
+                      + folder.orElse(COMMON_SOURCE_DIRECTORIES.getFirst()));
+    }
+    return variant;
+  }
+
+  /// Maps each source path to the permission bits and timestamp that the file gets during the
+  /// build. The map is empty for [SourceFileAttributes#PLAIN].
+  private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
+    SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
+    if (sourceFiles != SourceFileAttributes.PLAIN) {
+      sdistListing
+          .files()
+          .forEach((path, member) ->
+              member
+                  .mode()
+                  .ifPresent(mode ->
+                      attributesByPath.put(
+                          path, List.of((long) toExtractedMode(mode), member.time().orElse(0L)))));
+    }
+    return attributesByPath;
+  }
+
+  private int toExtractedMode(int sdistMode) {
+    return zipSystem == 0
+        ? WINDOWS_FILE_MODE | (sdistMode & 0111)
+        : sourceFiles == SourceFileAttributes.FILTERED ? sdistMode & ~022 : sdistMode;
+  }
+
+  /// Returns a copy that builds with `setup.py bdist_wheel` and the given arguments.
+  public PublisherBuildSettings withBdistWheel(List<String> arguments) {
+    return copyWith(copy -> {
+      copy.frontEnd = FrontEnd.BDIST_WHEEL;
+      copy.options = arguments;
+    });
+  }
+
+  /// Returns a copy that compiles the given modules with mypyc.
+  public PublisherBuildSettings withMypyc(List<String> modules) {
+    return copyWith(copy -> {
+      copy.extensions = true;
+      copy.mypyc = modules;
+    });
+  }
+
+  public PublisherBuildSettings withSourceDirectory(String directory) {
+    return copyWith(copy -> copy.sourceDirectory = Optional.of(directory));
+  }
+
+  public PublisherBuildSettings withoutSourceDateEpoch() {
+    return copyWith(copy -> copy.epoch = Optional.empty());
+  }
+
+  /// Returns a copy with `SOURCE_DATE_EPOCH` increased by one. Zip timestamps are rounded down to
+  /// even seconds, so the publisher's value may have been one second later.
+  public PublisherBuildSettings withEpochOneSecondLater() {
+    return copyWith(copy -> copy.epoch = sourceDateEpoch.map(time -> time + 1));
+  }
+
+  /// Returns a copy that skips `auditwheel repair`.
+  public PublisherBuildSettings withoutRepair() {
+    return copyWith(copy -> copy.platform = Optional.empty());
+  }
+
+  public PublisherBuildSettings withFileModes(
+      String newUmask, SourceFileAttributes fileAttributes) {
+    return copyWith(copy -> {
+      copy.umask = newUmask;
+      copy.sourceFiles = fileAttributes;
+    });
+  }
+
+  /// Returns a copy that builds or skips the extension modules.
+  ///
+  /// @param enablingVariables the environment variables to set to `1` to enable extension modules
+  public PublisherBuildSettings withExtensions(
+      boolean buildExtensions, List<String> enablingVariables) {
+    return copyWith(copy -> {
+      copy.extensions = buildExtensions;
+      copy.switches = enablingVariables;
+    });
+  }
+
+  /// Returns a copy that invokes the build as pip or uv would. Keeps post-build steps such as wheel
+  /// repair, and keeps `SOURCE_DATE_EPOCH` because legitimate builds embed that time in files.
+  public PublisherBuildSettings withInstallerDefaults() {
+    return copyWith(copy -> {
+      copy.frontEnd = FrontEnd.PEP517;
+      copy.options = List.of();
+      copy.umask = "022";
+      copy.sourceFiles = SourceFileAttributes.FILTERED;
+      copy.zipSystem = 3;
+      copy.extensions = true;
+      copy.switches = List.of();
+      copy.mypyc = List.of();
+    });
+  }
+
+  /// Returns true if these settings request different extension modules than a default pip or uv
+  /// build.
+  public boolean customizesExtensionModules() {
+    return !extensions
+        || !switches.isEmpty()
+        || !mypyc.isEmpty()
+        || options.contains(STABLE_ABI_OPTION);
+  }
+
+  private PublisherBuildSettings copyWith(Consumer<MutableCopy> modifier) {
+    MutableCopy copy = new MutableCopy();
+    modifier.accept(copy);
+    return new PublisherBuildSettings(
+        copy.frontEnd,
+        copy.options,
+        copy.epoch,
+        copy.umask,
+        copy.sourceFiles,
+        copy.zipSystem,
+        copy.extensions,
+        copy.switches,
+        copy.mypyc,
+        copy.platform,
+        canonicalTime,
+        copy.sourceDirectory);
+  }
+
+  private final class MutableCopy {
+    FrontEnd frontEnd = frontEnd();
+    List<String> options = options();
+    Optional<Long> epoch = sourceDateEpoch();
+    String umask = umask();
+    SourceFileAttributes sourceFiles = sourceFiles();
+    int zipSystem = zipSystem();
+    boolean extensions = extensions();
+    List<String> switches = switches();
+    List<String> mypyc = mypyc();
+    Optional<String> platform = platform();
+    Optional<String> sourceDirectory = folder();
+  }
+}

@@ -1,0 +1,210 @@
+package org.asaman.proof.result.recipe;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.source.crates.CrateVersionConstraints;
+import org.asaman.engine.source.crates.RegistryCrate;
+import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+
+/// The settings with which a rebuild emulates the publisher's compiler. The constructor validates
+/// the values, because they come from an untrusted binary or rebuild recipe.
+///
+/// @param toolchain a `--toolchain` value, or [#IMAGE_TOOLCHAIN]
+/// @param packages the toolchain's packages, with hashes
+/// @param source the source directory embedded in the published binary
+/// @param headers the embedded directory of the Python headers
+/// @param crates the embedded directory of the Rust crates
+/// @param checkouts the embedded directories of Cargo's Git checkouts
+/// @param crateVersions the crates that Cargo resolved for a source without `Cargo.lock`, as
+///   `NAME-VERSION`
+/// @param python the version of the Python headers
+/// @param linked the file names in link order, for each module built from several files
+public record RebuildCompilerSettings(
+    String toolchain,
+    List<String> packages,
+    List<String> options,
+    Optional<String> source,
+    Optional<String> headers,
+    Optional<String> crates,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> checkouts,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> crateVersions,
+    Optional<String> python,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<List<String>> linked,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<CompilerAdjustment> adjustments) {
+  /// An optional compiler or linker tweak that some rebuilds need in order to match the published
+  /// binary.
+  public enum CompilerAdjustment {
+    /// Sets `CARGO_BUILD_TARGET` explicitly, which changes the order of functions in the binary.
+    CARGO_TARGET,
+    /// Places the data of the C runtime startup code where Red Hat's GCC places it.
+    RED_HAT_START_UP,
+    /// Lets the compiler also use the headers and libraries installed on this machine.
+    SYSTEM_LIBRARIES,
+
+    /// Uses GCC's bit-counting (popcount) helper function in the form that Linux distributions
+    /// ship.
+    PLAIN_HELPERS,
+    /// Pads the C runtime startup code to the length that a Linux distribution's GCC produces.
+    PADDED_START_UP,
+    /// Pads the C runtime startup code to the greater length that GCC produces with control-flow
+    /// protection.
+    LONG_START_UP;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// Matches an absolute directory path from the publisher's build. The path is only embedded in
+  /// `__FILE__` and debug information; asaman never opens the directory.
+  public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
+
+  /// The `toolchain` value that selects the compilers in the `--root` image, with the compiler
+  /// flags of that image's Python.
+  public static final String IMAGE_TOOLCHAIN = "image";
+
+  public RebuildCompilerSettings {
+    if (!toolchain.equals(IMAGE_TOOLCHAIN)
+        && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
+      throw new IllegalArgumentException("only the source's own lock may pin a Python");
+    }
+    checkouts = List.copyOf(checkouts);
+    checkouts.forEach(directory -> RebuildRecipe.requireMatch(directory, DIRECTORY_REGEX));
+    options = List.copyOf(options);
+    crateVersions = List.copyOf(crateVersions);
+    crateVersions.forEach(crate -> RebuildRecipe.requireMatch(crate, RegistryCrate.FOLDER_REGEX));
+    adjustments = List.copyOf(adjustments);
+    linked = linked.stream().map(List::copyOf).toList();
+    linked.forEach(
+        files -> files.forEach(file -> RebuildRecipe.requireMatch(file, "\\w[\\w.+-]{0,79}")));
+    if (!options.stream().allMatch(GccOptionAllowlist::isAllowed)) {
+      throw new IllegalArgumentException("a compiler option is not allowed");
+    }
+    Stream.of(source, headers, crates)
+        .flatMap(Optional::stream)
+        .forEach(directory -> RebuildRecipe.requireMatch(directory, DIRECTORY_REGEX));
+    python.ifPresent(version -> RebuildRecipe.requireMatch(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
+  }
+
+  public Optional<PinnedToolchain> parseToolchain() {
+    return toolchain.equals(IMAGE_TOOLCHAIN)
+        ? Optional.empty()
+        : Optional.of(PinnedToolchain.parse(toolchain, packages));
+  }
+
+  public RebuildCompilerSettings withAdjustment(CompilerAdjustment adjustment) {
+    return copyWith(
+        crateVersions, linked, Stream.concat(adjustments.stream(), Stream.of(adjustment)).toList());
+  }
+
+  public RebuildCompilerSettings withLinkOrder(List<List<String>> linkOrder) {
+    return copyWith(crateVersions, linkOrder, adjustments);
+  }
+
+  /// Returns a copy that locks the crate versions used for the given wheel, so that later builds
+  /// use the same versions. Has no effect if the source has a `Cargo.lock`.
+  public RebuildCompilerSettings withCrateVersionsOf(
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, CargoFilePaths cargoFiles) {
+    return cargoFiles.lacksLock()
+        ? copyWith(
+            rebuiltWheel.crates().stream()
+                .map(RegistryCrate::parse)
+                .map(RegistryCrate::folderName)
+                .filter(crateDirectory -> crateDirectory.matches(RegistryCrate.FOLDER_REGEX))
+                .toList(),
+            linked,
+            adjustments)
+        : this;
+  }
+
+  private RebuildCompilerSettings copyWith(
+      List<String> newCrateVersions,
+      List<List<String>> linkOrder,
+      List<CompilerAdjustment> newAdjustments) {
+    return new RebuildCompilerSettings(
+        toolchain,
+        packages,
+        options,
+        source,
+        headers,
+        crates,
+        checkouts,
+        newCrateVersions,
+        python,
+        linkOrder,
+        newAdjustments);
+  }
+
+  /// Returns the build variant with these compiler settings added.
+  ///
+  /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
+  ///   crates without a `Cargo.lock`
+  public BuildVariant applyTo(
+      BuildVariant baseVariant, CargoFilePaths cargoFiles, Optional<Instant> publisherBuildTime) {
+    BuildVariant variant =
+        cargoFiles.lacksLock()
+            ? baseVariant.withCrateConstraints(
+                new CrateVersionConstraints(crateVersions, publisherBuildTime))
+            : baseVariant;
+    Map<String, String> compilerProperties = new TreeMap<>();
+    Map.of("source", source, "headers", headers, "crates", crates, "python", python)
+        .forEach((name, value) -> value.ifPresent(text -> compilerProperties.put(name, text)));
+    if (adjustments.contains(CompilerAdjustment.SYSTEM_LIBRARIES)) {
+      compilerProperties.put("libraries", "system");
+    }
+    if (adjustments.contains(CompilerAdjustment.RED_HAT_START_UP)) {
+      compilerProperties.put("start_up", "Red Hat");
+    }
+    if (adjustments.contains(CompilerAdjustment.PLAIN_HELPERS)) {
+      compilerProperties.put("helpers", "plain");
+    }
+    if (adjustments.contains(CompilerAdjustment.PADDED_START_UP)) {
+      compilerProperties.put("padding", "5");
+    }
+    if (adjustments.contains(CompilerAdjustment.LONG_START_UP)) {
+      compilerProperties.put("padding", "9");
+    }
+    if (toolchain.equals(IMAGE_TOOLCHAIN)) {
+      compilerProperties.put("image", "yes");
+    }
+    if (!checkouts.isEmpty()) {
+      compilerProperties.put("checkouts", String.join(" ", checkouts));
+    }
+    if (!linked.isEmpty()) {
+      compilerProperties.put(
+          "linked",
+          linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
+    }
+    return (adjustments.contains(CompilerAdjustment.CARGO_TARGET)
+            ? variant.withVariable(
+                "CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
+            : variant)
+        .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
+        .withRunnerOption(
+            "compiler",
+            Map.of(
+                "options",
+                options,
+                "link_options",
+                options.stream().filter("-pthread"::equals).toList(),
+                "facts",
+                compilerProperties));
+  }
+}

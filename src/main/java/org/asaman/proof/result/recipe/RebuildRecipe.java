@@ -1,0 +1,231 @@
+package org.asaman.proof.result.recipe;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Everything that another machine needs to rebuild a published wheel. The file format is
+/// `asaman/recipe/1`.
+///
+/// @param python the interpreter version, such as `3.11.7`
+/// @param asOf the upload cutoff that was used to resolve the build requirements, like uv's
+///   `--exclude-newer`
+/// @param tools the exact wheels that were installed as build requirements
+/// @param root the digest of the build's root file system, or empty if the build used the host's
+/// @param imitation the settings that emulate the publisher's build environment
+/// @param compilation the publisher's compiler settings, if the rebuild ran with `--machine-code`
+/// @param hermetic the toolchain settings that the source pins, if any. These settings override
+///   `imitation`
+public record RebuildRecipe(
+    String name,
+    String version,
+    PublishedFile wheel,
+    PublishedFile sdist,
+    String python,
+    Optional<Instant> asOf,
+    List<BuildTool> tools,
+    Optional<String> root,
+    @JsonUnwrapped PublisherBuildSettings imitation,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RebuildCompilerSettings> compilation,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HermeticRebuildSettings> hermetic) {
+  public static final String FILE_SUFFIX = ".recipe.json";
+
+  private static final String SCHEMA = "asaman/recipe/1";
+  private static final long MAX_FILE_BYTES = 16L << 20;
+  private static final JsonMapper JSON_MAPPER =
+      BuildRecord.newMapperBuilder().disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY).build();
+
+  public RebuildRecipe {
+    ProjectName _ = ProjectName.of(name);
+    Version _ = Version.parse(version);
+    WheelName _ = WheelName.parse(wheel.filename);
+    requireMatch(python, "\\d+\\.\\d+(\\.\\d+)?\\S*");
+    root.ifPresent(digest -> requireMatch(digest, "[0-9a-f]{64}/[0-9]+"));
+    tools = List.copyOf(tools);
+  }
+
+  /// A wheel or sdist on a package index. The SHA-256 identifies the file; the URL is only the last
+  /// known location.
+  public record PublishedFile(String filename, String sha256, Optional<URI> url) {
+    public PublishedFile {
+      if (!DistributionFile.isValidFileName(filename)) {
+        throw new IllegalArgumentException("'" + filename + "' is not a file name");
+      }
+      requireMatch(sha256, "[0-9a-f]{64}");
+    }
+  }
+
+  /// A wheel that was installed as a build requirement, such as setuptools.
+  public record BuildTool(String name, String version, String filename, String sha256) {
+    public BuildTool {
+      ProjectName _ = ProjectName.of(name);
+      Version _ = Version.parse(version);
+      requireMatch(sha256, "[0-9a-f]{64}");
+    }
+
+    public static BuildTool of(BuildToolWheel wheel) {
+      return new BuildTool(
+          wheel.name().toString(),
+          wheel.version().toString(),
+          wheel.fileName(),
+          wheel.digest().hash());
+    }
+
+    public String toRequirementString() {
+      return name + "==" + version;
+    }
+
+    public PinnedBuildRequirement toPinnedRequirement() {
+      List<Hash> hashes = List.of(Hash.sha256(sha256));
+      return new PinnedBuildRequirement(ProjectName.of(name), Version.parse(version), hashes);
+    }
+  }
+
+  static void requireMatch(String text, String pattern) {
+    if (!text.matches(pattern)) {
+      throw new IllegalArgumentException("'" + text + "' cannot be");
+    }
+  }
+
+  /// Returns the Python version without the patch number, such as `3.11`.
+  public String pythonMinorVersion() {
+    return python.replaceFirst("^(\\d+\\.\\d+).*", "$1");
+  }
+
+  /// Returns the pinned conda-forge packages, such as compilers, that this recipe builds with, if
+  /// any.
+  public Optional<PinnedToolchain> toolchain() {
+    return hermetic
+        .map(HermeticRebuildSettings::parseToolchain)
+        .or(() -> compilation.flatMap(RebuildCompilerSettings::parseToolchain));
+  }
+
+  public JsonNode toJson() {
+    return JSON_MAPPER.valueToTree(this);
+  }
+
+  /// Serializes this recipe as the content of a `.recipe.json` file, including the `schema` field.
+  public String toFileContent() {
+    ObjectNode document = JSON_MAPPER.createObjectNode().put("schema", SCHEMA);
+    document.setAll((ObjectNode) toJson());
+    return JSON_MAPPER.writeValueAsString(document) + "\n";
+  }
+
+  /// Deserializes a recipe from the output of [#toJson].
+  public static RebuildRecipe fromJson(JsonNode json) {
+    return JSON_MAPPER.treeToValue(json, RebuildRecipe.class);
+  }
+
+  public static RebuildRecipe read(Path file) {
+    try {
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
+        throw AsamanException.badFile(file, "is not a recipe");
+      }
+      JsonNode json = JSON_MAPPER.readTree(Files.readString(file));
+      if (json.path("schema").asString("").equals(SCHEMA)) {
+        return fromJson(json);
+      }
+    } catch (JacksonException _) {
+      // Invalid JSON gets the same error as a wrong schema, which is thrown below.
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
+    throw AsamanException.badFile(
+        file, "is no recipe", Hint.of("write it again with asaman verify --recipes"));
+  }
+
+  /// Returns a copy of this recipe that targets another wheel of the same release.
+  public RebuildRecipe withWheel(PublishedFile newWheel) {
+    return new RebuildRecipe(
+        name,
+        version,
+        newWheel,
+        sdist,
+        python,
+        asOf,
+        tools,
+        root,
+        imitation,
+        compilation,
+        hermetic);
+  }
+
+  /// Returns a copy of this recipe with the given compiler settings. The copy skips `auditwheel
+  /// repair`, which would rewrite the binaries before they are compared.
+  public RebuildRecipe withCompilerSettings(RebuildCompilerSettings compilerSettings) {
+    return new RebuildRecipe(
+        name,
+        version,
+        wheel,
+        sdist,
+        python,
+        asOf,
+        tools,
+        root,
+        imitation.withoutRepair(),
+        Optional.of(compilerSettings),
+        hermetic);
+  }
+
+  /// Builds a wheel from `source` with this recipe's settings and the build requirements in
+  /// `toolSelection`.
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder rebuilder,
+      SourcePackage source,
+      SdistFileListing listing,
+      PublishedWheelRebuilder.ToolSelection toolSelection)
+      throws InterruptedException {
+    return hermetic.isPresent()
+        ? hermetic
+            .get()
+            .build(
+                rebuilder,
+                BuildToolVersionConstrainer.addBuildConstraints(source, toolSelection),
+                BuildToolVersionConstrainer.selectAdditionalTools(source, toolSelection, Set.of()))
+        : imitation.build(rebuilder, source, listing, toolSelection, asOf, compilation);
+  }
+
+  /// Returns this recipe's build requirements, each pinned by version and hash.
+  ///
+  /// @param recipeFile the path to show in error messages
+  public PublishedWheelRebuilder.ToolSelection.Exact toExactToolSelection(Path recipeFile) {
+    return new PublishedWheelRebuilder.ToolSelection.Exact(
+        tools.stream().map(BuildTool::toPinnedRequirement).toList(), recipeFile);
+  }
+
+  /// Returns this recipe's build requirements as `name==version` pins, for a build that may need to
+  /// resolve additional packages.
+  ///
+  /// @param defaultCutoff the latest upload time to consider, if the recipe records none
+  public PublishedWheelRebuilder.ToolSelection.Resolved toVersionPinnedToolSelection(
+      Instant defaultCutoff) {
+    return new PublishedWheelRebuilder.ToolSelection.Resolved(
+        tools.stream().map(BuildTool::toRequirementString).toList(), asOf.orElse(defaultCutoff));
+  }
+}

@@ -1,0 +1,30 @@
+package org.asaman.proof.result.recipe;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.List;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.formats.buildrecord.BuildRecord;
+
+/// Describes a wheel that was rebuilt for comparison with a published wheel.
+///
+/// @param action the SHA-256 of the build step's definition, which covers all build inputs
+/// @param crates the Rust crates that the build used, each as `NAME VERSION sha256:HASH`
+/// @param libraries the shared libraries that a hermetic build bundled into the wheel
+public record RebuiltWheelInfo(
+    String filename,
+    String sha256,
+    String action,
+    List<String> crates,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<BuildRecord.Graft> libraries) {
+  public static RebuiltWheelInfo of(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    return new RebuiltWheelInfo(
+        rebuiltWheel.fileName(),
+        rebuiltWheel.digest().hash(),
+        rebuiltWheel.actionDigest().hash(),
+        rebuiltWheel.crates(),
+        rebuiltWheel.libraries());
+  }
+}

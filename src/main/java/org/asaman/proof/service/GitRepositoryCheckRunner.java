@@ -1,0 +1,265 @@
+package org.asaman.proof.service;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.SdistCandidate;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.CommitAndReleaseWheelComparer;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
+import org.asaman.proof.check.commit.StraySdistFileInWheelDetector;
+import org.asaman.proof.check.repository.GitRepositoryCheck;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+
+/// Compares a release's sdist, or its wheel if there is no sdist, with the release's Git commit.
+/// First compares the files directly; then, if builds are enabled, builds the commit and compares
+/// the resulting wheel.
+final class GitRepositoryCheckRunner {
+  private final PublishedDistributionFetcher fetcher;
+  private final GitRepositoryCheck repositoryCheck;
+  private final ProjectConfig config;
+
+  /// One rebuilder per Python interpreter, or an empty list if this run does not build, as with
+  /// `--quick`.
+  private final List<PublishedWheelRebuilder> rebuilders;
+
+  private final Map<GitRepositoryCheckResult.ComparedFile, CommitComparison> comparisonCache =
+      new ConcurrentHashMap<>();
+
+  /// The per-wheel checks that run after a release's files have been compared with its Git commit.
+  ///
+  /// @param strayFileDetector detects whether a wheel installs sdist files that are not in the
+  ///   commit
+  /// @param buildComparer builds a wheel from the commit for comparison; empty if no build will run
+  private record FollowUpChecks(
+      StraySdistFileInWheelDetector strayFileDetector,
+      Optional<CommitAndReleaseWheelComparer> buildComparer) {}
+
+  private record CommitComparison(
+      GitRepositoryCheckResult repositoryResult, FollowUpChecks followUpChecks) {}
+
+  GitRepositoryCheckRunner(
+      WheelBuildService buildService,
+      WheelBuildService.RebuildSession session,
+      VerifyOptions options,
+      ProgressListener listener) {
+    fetcher = new PublishedDistributionFetcher(buildService.store(), session.index());
+    repositoryCheck =
+        new GitRepositoryCheck(
+            buildService.store(),
+            session.index(),
+            options.policy().config().repository(),
+            buildService.environment(),
+            listener);
+    config =
+        session.inputs().stream()
+            .map(InterpreterFilteredRequirements::config)
+            .findFirst()
+            .orElse(ProjectConfig.NONE);
+    rebuilders =
+        options.isQuickCheck() || options.rebuildPolicy() == LocalRebuildPolicy.NEVER
+            ? List.of()
+            : session.rebuilders();
+  }
+
+  /// Compares the wheel's sdist with the release's Git commit. If the release has no sdist,
+  /// compares the wheel itself.
+  GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult result)
+      throws InterruptedException {
+    try {
+      CommitComparison comparison =
+          compareFilesWithCommit(wheel.release(), fetcher.findSdistOrWheel(wheel));
+      List<VerificationFinding> additionalFindings =
+          new ArrayList<>(
+              findStrayFilesInWheel(comparison.followUpChecks().strayFileDetector(), wheel));
+      if (comparison.followUpChecks().buildComparer().isPresent()) {
+        CommitAndReleaseWheelComparer buildComparer =
+            comparison.followUpChecks().buildComparer().get();
+        additionalFindings.addAll(
+            switch (result.wheelComparison()) {
+              case QuickCheckResult _ -> List.of();
+              case RebuildCheckResult _ when result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ->
+                  List.of(
+                      VerificationFinding.of(FindingType.BROKEN_SDIST, buildComparer.fileName()));
+              case CheckNotRunResult _ when !result.hasCause(MismatchOrFailureCause.NO_SDIST) ->
+                  buildComparer.createNotBuiltNote("the wheel was not rebuilt");
+              case CheckNotRunResult _, RebuildCheckResult _ ->
+                  buildComparer.compare(result.localRebuild());
+            });
+      }
+      return comparison.repositoryResult().withAddedFindings(additionalFindings);
+    } catch (RuntimeException | StackOverflowError e) {
+      return createErrorResult(
+          VerificationErrorClassification.toReleaseProblem(wheel.release(), e));
+    }
+  }
+
+  /// Returns the Git commit of the wheel's release as a buildable source. Returns empty if builds
+  /// are disabled, or if there was a problem identifying or reading the commit.
+  Optional<SourcePackage> findCommitSource(WheelToVerify wheel) throws InterruptedException {
+    try {
+      CommitComparison comparison =
+          compareFilesWithCommit(wheel.release(), fetcher.findSdistOrWheel(wheel));
+      return comparison
+          .followUpChecks()
+          .buildComparer()
+          .filter(_ -> comparison.repositoryResult().problems().isEmpty())
+          .map(buildComparer -> buildComparer.commitSource().get());
+    } catch (RuntimeException | StackOverflowError _) {
+      return Optional.empty(); // `checkWheel` reports this error.
+    }
+  }
+
+  /// Compares each sdist that the dependency's locked hashes allow with its Git commit, and returns
+  /// the most severe result.
+  GitRepositoryCheckResult checkSdists(DependencyToVerify dependency) throws InterruptedException {
+    Release release = dependency.release();
+    List<Hash> hashes = dependency.hashes();
+    try {
+      List<GitRepositoryCheckResult> repositoryResults = new ArrayList<>();
+      for (SdistCandidate sdist :
+          new SdistFinder(fetcher.index()).findPinned(release.name(), release.version(), hashes)) {
+        Digest archiveDigest = fetcher.index().download(sdist.file(), hashes, fetcher.store());
+        CommitComparison comparison =
+            compareFilesWithCommit(
+                release, sdist.file().withHash(Hash.sha256(archiveDigest.hash())));
+        Optional<CommitAndReleaseWheelComparer> buildComparer =
+            comparison.followUpChecks().buildComparer();
+        repositoryResults.add(
+            comparison
+                .repositoryResult()
+                .withAddedFindings(
+                    buildComparer.isPresent()
+                        ? buildComparer.get().compare(LocalRebuildSummary.NONE)
+                        : List.of()));
+      }
+      return Collections.max(
+          repositoryResults,
+          Comparator.comparing(GitRepositoryCheckResult::status)
+              .thenComparingInt(result -> result.findings().size()));
+    } catch (RuntimeException | StackOverflowError e) {
+      return createErrorResult(VerificationErrorClassification.toReleaseProblem(release, e));
+    }
+  }
+
+  private List<VerificationFinding> findStrayFilesInWheel(
+      StraySdistFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
+    if (strayFileDetector.findingsByContentHash().isEmpty()) {
+      return List.of();
+    }
+    Path file =
+        wheel instanceof WheelToVerify.OnDisk localWheel
+            ? localWheel.path()
+            : fetcher
+                .store()
+                .verifiedPath(
+                    fetcher.download(
+                        wheel.release().name(),
+                        fetcher.findWheelAndSdist(wheel).wheel().orElseThrow()));
+    try (WheelFileTree files =
+        new WheelFileTree("the wheel of " + wheel.release().displayName(), file)) {
+      return strayFileDetector.findInstalledStrayFiles(files);
+    }
+  }
+
+  private CommitComparison compareFilesWithCommit(Release release, DistributionFile file)
+      throws InterruptedException {
+    Digest archiveDigest =
+        file.sha256()
+            .flatMap(fetcher.store()::findBySha256)
+            .orElseGet(() -> fetcher.download(release.name(), file));
+    GitRepositoryCheckResult.ComparedFile archiveId =
+        new GitRepositoryCheckResult.ComparedFile(file.filename(), archiveDigest.hash());
+    CommitComparison comparison = comparisonCache.get(archiveId);
+    if (comparison == null) {
+      Map<List<String>, FollowUpChecks> checksByCommitAndDirectory = new HashMap<>();
+      GitRepositoryCheckResult repositoryResult =
+          repositoryCheck.check(
+              release,
+              file,
+              fetcher.store().verifiedPath(archiveDigest),
+              (_, files, commit, projectDirectory) -> {
+                ReleaseToCommitComparer.ComparisonResult fileComparison =
+                    ReleaseToCommitComparer.compare(
+                        release, files, commit, projectDirectory, rebuilders, config);
+                Optional<CommitAndReleaseWheelComparer> buildComparer =
+                    rebuilders.stream()
+                        .findFirst()
+                        .map(rebuilder ->
+                            CommitAndReleaseWheelComparer.readCommitSource(
+                                commit, projectDirectory, release, rebuilder, config))
+                        .map(commitSource ->
+                            new CommitAndReleaseWheelComparer(
+                                release,
+                                file.filename(),
+                                archiveDigest,
+                                commitSource,
+                                fileComparison.comparedFiles(),
+                                rebuilders,
+                                config));
+                checksByCommitAndDirectory.put(
+                    List.of(commit.commit(), projectDirectory),
+                    new FollowUpChecks(fileComparison.strayFileDetector(), buildComparer));
+                return fileComparison;
+              });
+      FollowUpChecks followUpChecks =
+          repositoryResult
+              .source()
+              .flatMap(selectedSource ->
+                  selectedSource
+                      .commit()
+                      .map(commitId ->
+                          Objects.requireNonNull(
+                              checksByCommitAndDirectory.get(
+                                  List.of(commitId, selectedSource.subdirectory())))))
+              .orElse(new FollowUpChecks(StraySdistFileInWheelDetector.NONE, Optional.empty()));
+      comparison =
+          new CommitComparison(repositoryResult.withComparedFile(archiveId), followUpChecks);
+      comparisonCache.put(archiveId, comparison);
+    }
+    return comparison;
+  }
+
+  private static GitRepositoryCheckResult createErrorResult(Problem problem) {
+    boolean isTransient =
+        VerificationErrorClassification.classify(problem).cause()
+            == MismatchOrFailureCause.NO_ANSWER;
+    return GitRepositoryCheckResult.ofEarlyFailure(
+        isTransient
+            ? GitRepositoryCheckResult.ProblemReason.UNREACHABLE
+            : GitRepositoryCheckResult.ProblemReason.UNREADABLE,
+        ProblemFormatter.oneLine(problem));
+  }
+}

@@ -1,0 +1,292 @@
+package org.asaman.proof.service;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.update.NewRiskyBehaviorDetector;
+import org.asaman.proof.check.venv.VenvBaseInterpreter;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.compare.diff.JvmHeapTrimmer;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.SkippedRequirementCollector;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.service.cache.InstallableWheelListCache;
+
+/// Selects and verifies the published wheels for the dependencies, wheel files and virtual
+/// environments given to `asaman verify`.
+final class PublishedWheelVerificationRunner {
+  private static final int MAX_CONCURRENT_COMPARISONS = 2;
+
+  private final VerifyTargets targets;
+  private final VerifyOptions options;
+  private final InstallableWheelFinder wheelFinder;
+  private final ProgressListener listener;
+  private final PythonInterpreter python;
+  private final PublishedDistributionFetcher fetcher;
+  private final InstallableWheelListCache wheelListCache;
+  private final WheelVerificationPipeline pipeline;
+  private final List<VerificationCoverage.SkippedItem> skippedItems = new ArrayList<>();
+
+  PublishedWheelVerificationRunner(
+      VerifyTargets targets,
+      WheelBuildService.RebuildSession session,
+      WheelVerificationPipeline pipeline,
+      VerifyOptions options,
+      ProgressListener listener) {
+    this.targets = targets;
+    this.options = options;
+    this.listener = listener;
+    this.pipeline = pipeline;
+    this.python = selectTargetInterpreter(session, targets.environments());
+    this.fetcher = pipeline.fetcher();
+    this.wheelFinder =
+        new InstallableWheelFinder(
+            fetcher.store(),
+            fetcher.index(),
+            python,
+            options.wheelKind(),
+            options.checksAllPlatforms());
+    this.wheelListCache =
+        new InstallableWheelListCache(
+            wheelFinder,
+            List.of(
+                    options.asamanVersion(),
+                    python.fingerprint(),
+                    python.libc(),
+                    options.checksAllPlatforms(),
+                    options.wheelKind(),
+                    fetcher.index().describeLocations())
+                .toString());
+  }
+
+  /// Verifies all targets and returns one result per wheel.
+  ///
+  /// @param findBaseInterpreter returns the Python installation that a virtual environment was
+  ///   created from
+  List<WheelVerificationResult> run(
+      Function<VirtualEnvironment, VenvBaseInterpreter> findBaseInterpreter)
+      throws InterruptedException {
+    int releaseCount =
+        targets.dependencies().size()
+            + targets.wheelsAndRecipes().size()
+            + targets.environments().stream()
+                .mapToInt(venv -> venv.releasesFromIndex().size())
+                .sum();
+    listener.onEvent(new ProgressEvent.WorkPlanned(releaseCount));
+    // Restrict index pages to the releases being verified. Skip this with `--repository`, which
+    // also needs earlier releases.
+    if (options.isQuickCheck() && pipeline.repositoryCheckRunner().isEmpty()) {
+      fetcher
+          .index()
+          .filterToReleases(
+              Stream.of(
+                      targets.dependencies().stream().map(DependencyToVerify::release),
+                      targets.dependencies().stream()
+                          .flatMap(
+                              dependency -> findBaselineDependency(dependency.release()).stream())
+                          .map(DependencyToVerify::release),
+                      targets.wheelsAndRecipes().stream().map(WheelToVerify::release),
+                      targets.environments().stream()
+                          .flatMap(venv -> venv.releasesFromIndex().stream()))
+                  .flatMap(releases -> releases)
+                  .toList());
+    }
+    List<ReleaseVerificationPlan> plans =
+        new ArrayList<>(
+            ParallelTasks.mapIo(
+                targets.dependencies(),
+                dependency ->
+                    ReleaseVerificationPlan.forDependency(dependency, this::selectWheels)
+                        .withoutUnchangedWheels(targets.baselineDiff())));
+    targets.wheelsAndRecipes().forEach(wheel -> plans.add(ReleaseVerificationPlan.forWheel(wheel)));
+    skippedItems.addAll(targets.skippedPackages());
+    plans.forEach(plan -> skippedItems.addAll(plan.skippedItems()));
+    plans.stream()
+        .filter(ReleaseVerificationPlan::isEmpty)
+        .forEach(plan ->
+            listener.onEvent(
+                new ProgressEvent.Finished(
+                    plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
+    plans.removeIf(ReleaseVerificationPlan::isEmpty);
+    List<WheelVerificationResult> results =
+        new ArrayList<>(
+            addNewCapabilityFindings(plans, pipeline.run(plans, this::selectCheckMode, listener)));
+    for (VirtualEnvironment environment : targets.environments()) {
+      VenvToPublishedWheelsComparer venvComparer =
+          new VenvToPublishedWheelsComparer(
+              environment, findBaseInterpreter.apply(environment), fetcher, python, listener);
+      Map<Release, Path> seedWheels =
+          new VenvSeedPackageDetector(venvComparer).findUnmodifiedSeedWheels();
+      seedWheels
+          .keySet()
+          .forEach(seed ->
+              listener.onEvent(
+                  new ProgressEvent.Finished(
+                      seed.displayName(), ProgressEvent.Outcome.CACHED, "came with your Python")));
+      List<ReleaseVerificationPlan> venvPlans =
+          ParallelTasks.mapIo(
+              environment.releasesFromIndex().stream()
+                  .filter(release -> !seedWheels.containsKey(release))
+                  .toList(),
+              release ->
+                  ReleaseVerificationPlan.forDependency(
+                      DependencyToVerify.of(release),
+                      dependency ->
+                          venvComparer.selectInstalledWheel(
+                              release, wheelListCache.selectWheels(dependency))));
+      results.addAll(
+          venvComparer.verifyInstalledFiles(
+              pipeline.run(
+                  venvPlans, this::selectCheckMode, withProvisionalSuccessLabels(listener)),
+              seedWheels,
+              skippedItems::add));
+    }
+    pipeline
+        .rebuildProvider()
+        .voteCollector()
+        .filter(_ -> releaseCount > 0)
+        .ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
+    wheelListCache.createStaleCacheWarning().ifPresent(listener::onEvent);
+    return results.stream()
+        .map(new PreviouslyAcceptedFileComparer(fetcher, options.policy())::applyTo)
+        .toList();
+  }
+
+  private InstallableWheelFinder.WheelSelection selectWheels(DependencyToVerify dependency) {
+    InstallableWheelFinder.WheelSelection selection = wheelListCache.selectWheels(dependency);
+    return targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name())
+            && selection.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
+        ? selection.withoutWheels()
+        : selection;
+  }
+
+  private Optional<DependencyToVerify> findBaselineDependency(Release release) {
+    return targets.baselineDiff().flatMap(diff -> diff.findReplacedDependency(release));
+  }
+
+  /// Adds findings for risky capabilities that an upgraded package has and its previous version
+  /// lacked. Does nothing unless `--since` was given.
+  private List<WheelVerificationResult> addNewCapabilityFindings(
+      List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
+      throws InterruptedException {
+    if (targets.baselineDiff().isEmpty()) {
+      return results;
+    }
+    Map<String, WheelToVerify.Published> wheels = new HashMap<>();
+    plans.stream()
+        .flatMap(plan -> plan.wheels().stream())
+        .forEach(wheel -> {
+          if (wheel instanceof WheelToVerify.Published published) {
+            wheels.put(published.sha256(), published);
+          }
+        });
+    return ParallelTasks.map(
+        MAX_CONCURRENT_COMPARISONS,
+        results,
+        result -> {
+          WheelToVerify.Published wheel = wheels.get(result.artifact().sha256());
+          List<VerificationFinding> newCapabilityFindings =
+              wheel == null || result.isAltered()
+                  ? List.of()
+                  : findBaselineDependency(wheel.release())
+                      .map(baselineDependency ->
+                          new NewRiskyBehaviorDetector(fetcher)
+                              .findNewBehaviors(
+                                  wheel,
+                                  baselineDependency.release(),
+                                  () -> wheelListCache.selectWheels(baselineDependency).wheels()))
+                      .orElse(List.of());
+          JvmHeapTrimmer.trim();
+          return result.withPublication(
+              result
+                  .publication()
+                  .withYankReasonAndCapabilities(
+                      result.publication().yankReason(), newCapabilityFindings));
+        });
+  }
+
+  /// Returns a summary of what was verified and what was skipped. Call this only after [#run] has
+  /// returned.
+  VerificationCoverage computeCoverage(
+      List<InterpreterFilteredRequirements> inputs, List<WheelVerificationResult> results) {
+    return new SkippedRequirementCollector(inputs, python, fetcher, listener)
+        .reportCoverage(results, skippedItems);
+  }
+
+  private WheelVerificationPipeline.CheckMode selectCheckMode(WheelToVerify wheel) {
+    boolean isForOtherPlatform =
+        options.checksAllPlatforms()
+            && wheel instanceof WheelToVerify.Published published
+            && (wheelFinder.isForOtherPlatform(published)
+                || targets.resolvedInputs().otherPlatformReleases().contains(wheel.release()));
+    return options.isQuickCheck() || isForOtherPlatform
+        ? WheelVerificationPipeline.CheckMode.SCREEN
+        : WheelVerificationPipeline.CheckMode.REBUILD;
+  }
+
+  /// Wraps a listener so that a passing wheel is labeled only `read` or `rebuilt`. A package in a
+  /// virtual environment is not verified until its installed files have been compared too.
+  private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
+    return event ->
+        delegate.onEvent(
+            event
+                        instanceof
+                        ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
+                    && outcome == ProgressEvent.Outcome.REPRODUCIBLE
+                ? new ProgressEvent.Finished(
+                    subject, outcome, options.isQuickCheck() ? "read" : "rebuilt")
+                : event);
+  }
+
+  /// Returns the interpreter to select wheels for: one with the Python version of `environments`,
+  /// or the session's first interpreter if the list is empty.
+  static PythonInterpreter selectTargetInterpreter(
+      WheelBuildService.RebuildSession session, List<VirtualEnvironment> environments) {
+    List<PythonInterpreter> interpreters =
+        session.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
+    if (environments.isEmpty()) {
+      return interpreters.getFirst();
+    }
+    VirtualEnvironment firstEnvironment = environments.getFirst();
+    throwUsageIf(
+        environments.stream()
+            .anyMatch(environment ->
+                !environment.pythonVersion().equals(firstEnvironment.pythonVersion())),
+        "the virtual environments are of different Pythons",
+        Hint.of("verify them one by one"));
+    return interpreters.stream()
+        .filter(interpreter -> interpreter.name().minor().equals(firstEnvironment.pythonVersion()))
+        .findFirst()
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.BadInterpreter(
+                    "Python " + firstEnvironment.pythonVersion(),
+                    "is what " + firstEnvironment.root() + " uses, and was not found",
+                    Hint.of("pass its path with --python"))));
+  }
+}

@@ -1,0 +1,225 @@
+package org.asaman.proof.service;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
+import org.asaman.proof.check.rebuild.PublishedWheelRebuildVerifier;
+import org.asaman.proof.check.rebuild.RebuildInterpreterSelector;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.service.cache.RebuildCheckResultCache;
+
+/// Obtains a wheel's rebuild result from trusted builders' attestations, from the local cache, or
+/// by rebuilding the wheel.
+record RebuildCheckResultProvider(
+    PublishedWheelRebuildVerifier rebuildVerifier,
+    RebuildCheckResultCache cache,
+    Optional<TrustedBuilderVoteCollector> voteCollector,
+    LocalRebuildPolicy rebuildPolicy,
+    Map<WheelToVerify, Lazy<TrustedBuilderVotes>> voteCache) {
+  static RebuildCheckResultProvider create(
+      WheelBuildService.RebuildSession session,
+      PublishedDistributionFetcher fetcher,
+      VerifyOptions options,
+      Optional<TrustedBuilderVoteCollector> voteCollector,
+      ProgressListener listener) {
+    PublishedWheelRebuilder defaultRebuilder = session.rebuilders().getFirst();
+    String downloadLocations =
+        session.index().describeLocations()
+            + options
+                .buildRequest()
+                .settings()
+                .toolchain()
+                .mirror()
+                .map(" with "::concat)
+                .orElse("");
+    String buildSettingsKey =
+        List.of(
+                    options.asamanVersion(),
+                    session.rebuilders().stream()
+                        .map(rebuilder -> rebuilder.interpreter().fingerprint())
+                        .toList(),
+                    options.maxBuildAttempts(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
+                .toString()
+            + defaultRebuilder.requestedCutoff().map(date -> " as of " + date).orElse("");
+    return new RebuildCheckResultProvider(
+        new PublishedWheelRebuildVerifier(
+            fetcher.store(),
+            fetcher,
+            new RebuildInterpreterSelector(session.rebuilders()),
+            options.maxBuildAttempts(),
+            options.checksMachineCode(),
+            listener),
+        new RebuildCheckResultCache(
+            fetcher.store(),
+            options.checksMachineCode()
+                ? buildSettingsKey + " with machine code"
+                : buildSettingsKey,
+            List.of(
+                    options.asamanVersion(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
+                .toString(),
+            new Lazy<>(defaultRebuilder::toolchainFingerprint)),
+        voteCollector,
+        options.rebuildPolicy(),
+        new ConcurrentHashMap<>());
+  }
+
+  /// Returns the wheel's rebuild result, and rebuilds locally if the [LocalRebuildPolicy] requires
+  /// it.
+  ///
+  /// @param quickCheck the result of comparing the wheel's files with the sdist, which helps to
+  ///   avoid needless build attempts
+  WheelVerificationResult check(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
+      throws InterruptedException {
+    Optional<TrustedBuilderVotes> votes = collectVotes(wheel);
+    if (votes.isEmpty()) {
+      return rebuildUnlessCached(wheel, releaseCache, quickCheck);
+    }
+    Optional<WheelToVerify.Published> published = findPublishedWheelWithSdist(wheel);
+    if (published.isPresent() && shouldSkipLocalRebuild(votes.get())) {
+      return createResultFromVotes(published.get(), votes.get())
+          .withPublication(
+              new WheelPublicationInfo(
+                  WheelPublicationInfo.Status.NOT_ASKED,
+                  rebuildVerifier.fetcher().findPublisher(published.get().name()),
+                  Optional.empty()));
+    }
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        ? rebuildVerifier.withoutBuilds().reproduce(wheel, releaseCache, Set.of())
+        : rebuildUnlessCached(wheel, releaseCache, quickCheck).withVotesIncludingLocal(votes.get());
+  }
+
+  /// Returns true if this machine must search for build settings that reproduce the wheel. Returns
+  /// false if a recipe file supplies the settings, or if trusted builders' results replace the
+  /// local rebuild.
+  boolean needsLocalRecipeSearch(WheelToVerify wheel) {
+    return !(wheel instanceof WheelToVerify.ByRecipe)
+        && collectVotes(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
+  }
+
+  /// Returns the result that enough trusted builders agree on. Without such agreement, returns a
+  /// failing result if any builder's rebuild differed, and empty otherwise.
+  Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
+    return collectVotes(wheel)
+        .flatMap(votes ->
+            findPublishedWheelWithSdist(wheel)
+                .map(publishedWheel -> createResultFromVotes(publishedWheel, votes))
+                .flatMap(result ->
+                    votes.reachesQuorum()
+                        ? Optional.of(result)
+                        : findReportedDifference(votes).map(result::withWheelComparison)));
+  }
+
+  /// Returns the cached result of an earlier local rebuild. Returns empty if none is cached, or if
+  /// enough trusted builders already agree on a result.
+  Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
+    return cache
+        .findLatest(wheel)
+        .or(() ->
+            findPublishedWheelWithSdist(wheel)
+                .filter(publishedWheel -> !publishedWheel.equals(wheel))
+                .flatMap(cache::findLatest))
+        .filter(_ -> collectVotes(wheel).filter(TrustedBuilderVotes::reachesQuorum).isEmpty())
+        .map(result ->
+            rebuildVerifier.checksMachineCode() ? result : result.withoutMachineCodeProof())
+        .map(result -> collectVotes(wheel).map(result::withVotesIncludingLocal).orElse(result));
+  }
+
+  /// Returns a failing result if any trusted builder's rebuild differed from the wheel. One such
+  /// report overrides a passing `--quick` check.
+  private static Optional<WheelToSdistStageResult> findReportedDifference(
+      TrustedBuilderVotes votes) {
+    return votes.votes().stream()
+        .filter(vote -> vote.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
+        .findFirst()
+        .map(vote ->
+            WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "as rebuilt by " + vote.builder()));
+  }
+
+  private boolean shouldSkipLocalRebuild(TrustedBuilderVotes votes) {
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        || (rebuildPolicy == LocalRebuildPolicy.MISSING
+            && votes.reachesQuorum()
+            && !(rebuildVerifier.checksMachineCode()
+                && votes.quorumMatchLevel() == WheelMatchLevel.COMPILED));
+  }
+
+  private Optional<TrustedBuilderVotes> collectVotes(WheelToVerify wheel) {
+    return voteCollector.map(collector ->
+        voteCache
+            .computeIfAbsent(
+                wheel,
+                _ ->
+                    new Lazy<>(() ->
+                        collector.collectForPublishedWheel(findPublishedWheelWithSdist(wheel))))
+            .get());
+  }
+
+  private Optional<WheelToVerify.Published> findPublishedWheelWithSdist(WheelToVerify wheel) {
+    return rebuildVerifier
+        .fetcher()
+        .findPublishedWheel(wheel)
+        .filter(publishedWheel -> publishedWheel.source().isPresent());
+  }
+
+  private static WheelVerificationResult createResultFromVotes(
+      WheelToVerify.Published wheel, TrustedBuilderVotes votes) {
+    return WheelVerificationResult.of(
+            DistributionFileId.of(wheel.name(), wheel.sha256()), votes.toStageResult())
+        .withVotes(votes);
+  }
+
+  private WheelVerificationResult rebuildUnlessCached(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
+      throws InterruptedException {
+    Optional<WheelVerificationResult> cachedResult = cache.find(wheel);
+    if (cachedResult.isEmpty()) {
+      return rebuildIgnoringCache(wheel, releaseCache, quickCheck);
+    }
+    cache.putLatest(wheel, cachedResult.get());
+    return cachedResult.get();
+  }
+
+  WheelVerificationResult rebuildIgnoringCache(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickCheckResult> quickCheck)
+      throws InterruptedException {
+    Set<String> unexplainedPaths =
+        quickCheck.stream()
+            .flatMap(outcome -> outcome.findingsWithoutNotes().stream())
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    WheelVerificationResult result =
+        rebuildVerifier.reproduce(wheel, releaseCache, unexplainedPaths);
+    cache.put(wheel, result);
+    return result;
+  }
+}

@@ -1,0 +1,146 @@
+package org.asaman.proof.service;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.BaselineLockFileDiff;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.UnavailableDistributionFile;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// The verification work for one release of a dependency.
+///
+/// @param wheels the wheels to check, which can share rebuilds
+/// @param rebuildRequest the rebuild to run for a wheel that asaman built, if any
+/// @param knownResults results that need no further checks, such as for a file missing from the
+///   index
+record ReleaseVerificationPlan(
+    DependencyToVerify dependency,
+    List<WheelToVerify> wheels,
+    Optional<WheelRebuildRequest> rebuildRequest,
+    List<WheelVerificationResult> knownResults,
+    List<VerificationCoverage.SkippedItem> skippedItems,
+    Map<String, String> yankReasonsByFileName) {
+  static ReleaseVerificationPlan forWheel(WheelToVerify wheel) {
+    DependencyToVerify unpinnedDependency = DependencyToVerify.of(wheel.release());
+    return new ReleaseVerificationPlan(
+        unpinnedDependency, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
+  }
+
+  static ReleaseVerificationPlan forRebuildRequest(WheelRebuildRequest request) {
+    WheelWithBuildRecord wheel = request.wheel();
+    DependencyToVerify sdistDependency =
+        DependencyToVerify.of(wheel.release(), wheel.record().inputs().sdist().sha256());
+    return new ReleaseVerificationPlan(
+        sdistDependency, List.of(), Optional.of(request), List.of(), List.of(), Map.of());
+  }
+
+  static ReleaseVerificationPlan forDependency(
+      DependencyToVerify dependency,
+      Function<DependencyToVerify, InstallableWheelFinder.WheelSelection> wheelSelector) {
+    Release release = dependency.release();
+    try {
+      InstallableWheelFinder.WheelSelection selection = wheelSelector.apply(dependency);
+      List<WheelVerificationResult> knownResults =
+          selection.wheels().isEmpty() && selection.missing().isEmpty()
+              ? forSdistOnly(dependency).knownResults()
+              : selectMissingFilesToReport(selection)
+                  .map(file -> file.toUnknownResult(release))
+                  .toList();
+      List<WheelToVerify> wheels = List.copyOf(selection.wheels());
+      return new ReleaseVerificationPlan(
+          dependency,
+          wheels,
+          Optional.empty(),
+          knownResults,
+          selection.leftOut(),
+          selection.yanked());
+    } catch (AsamanException e) {
+      return forKnownResult(
+          dependency,
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(release, ProblemFormatter.lines(e.problem())));
+    }
+  }
+
+  static ReleaseVerificationPlan forSdistOnly(DependencyToVerify dependency) {
+    return forKnownResult(
+        dependency,
+        new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
+            .toVerificationResult(dependency.release(), List.of()));
+  }
+
+  static ReleaseVerificationPlan forKnownResult(
+      DependencyToVerify dependency, WheelVerificationResult result) {
+    List<WheelVerificationResult> knownResults = List.of(result);
+    return new ReleaseVerificationPlan(
+        dependency, List.of(), Optional.empty(), knownResults, List.of(), Map.of());
+  }
+
+  Release release() {
+    return dependency.release();
+  }
+
+  /// Returns the locked files to report as missing from the index. Omits a missing sdist if a wheel
+  /// is missing too, to avoid a redundant error.
+  private static Stream<UnavailableDistributionFile> selectMissingFilesToReport(
+      InstallableWheelFinder.WheelSelection selection) {
+    boolean lacksWheel =
+        selection.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
+    return selection.missing().stream()
+        .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
+  }
+
+  /// Returns a copy of this plan without the wheels that were already locked at the `--since`
+  /// revision.
+  ReleaseVerificationPlan withoutUnchangedWheels(Optional<BaselineLockFileDiff> baselineDiff) {
+    List<WheelToVerify> changedWheels = new ArrayList<>();
+    List<VerificationCoverage.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
+    for (WheelToVerify wheel : wheels) {
+      if (baselineDiff.isPresent()
+          && wheel instanceof WheelToVerify.Published published
+          && baselineDiff.get().isUnchanged(dependency, published)) {
+        allSkippedItems.add(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.UNCHANGED_WHEEL, published.filename()));
+      } else {
+        changedWheels.add(wheel);
+      }
+    }
+    return new ReleaseVerificationPlan(
+        dependency,
+        changedWheels,
+        rebuildRequest,
+        knownResults,
+        allSkippedItems,
+        yankReasonsByFileName);
+  }
+
+  boolean isEmpty() {
+    return wheels.isEmpty() && knownResults.isEmpty();
+  }
+
+  /// Returns a copy of the result with the dependency's position in the lock file and, if the wheel
+  /// was yanked, the reason.
+  WheelVerificationResult addLocationAndYankReason(WheelVerificationResult result) {
+    Optional<String> yankReason =
+        Optional.ofNullable(yankReasonsByFileName.get(result.artifact().filename()));
+    return result
+        .withRequirementLocation(dependency.listedAt())
+        .withPublication(result.publication().withYankReasonAndCapabilities(yankReason, List.of()));
+  }
+}

@@ -1,0 +1,101 @@
+package org.asaman.proof.service;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.problem.Hint;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+
+/// Distinguishes a locally built wheel that was modified after the build from a wheel whose build
+/// is not reproducible.
+final class TamperedWheelDetector {
+
+  private TamperedWheelDetector() {}
+
+  /// Returns true if two rebuilds match each other but not the wheel, and a different compiler or
+  /// Python cannot explain the mismatch.
+  static boolean isTampered(
+      WheelRebuildRequest request, WheelReproducibilityResult reproducibility) {
+    return reproducibility.differsFromConsistentRebuilds()
+        && (request
+                .plan()
+                .toolchain()
+                .filter(toolchain -> toolchain.spec().isHermetic())
+                .isPresent()
+            || reproducibility.causes().stream()
+                .allMatch(cause -> cause.inputDifferences().isEmpty()));
+  }
+
+  static WheelToSdistStageResult createTamperedResult(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility, Optional<Hint> hint) {
+    return WheelToSdistStageResult.of(
+        WheelMatchLevel.DIFFERS,
+        wheel.wheel()
+            + " was changed: two rebuilds agree with each other, and not with it"
+            + hint.map(Hint::oneLine).map("; "::concat).orElse(""),
+        List.of(MismatchOrFailureCause.CHANGED),
+        List.of(),
+        createFindings(wheel, reproducibility));
+  }
+
+  /// Describes the most severe file or line that the wheel contains and two matching rebuilds lack.
+  /// Applies even if the wheel's build record names a different Python or compiler, because the
+  /// record could be forged.
+  static Optional<String> describeAddedContent(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
+    List<VerificationFinding> additions =
+        createFindings(wheel, reproducibility).stream()
+            .filter(finding ->
+                finding.headlineDetail().isPresent() || finding.type() == FindingType.ADDED_FILE)
+            .toList();
+    return (additions.isEmpty() || !reproducibility.differsFromConsistentRebuilds())
+        ? Optional.empty()
+        : Optional.of(ResultAndFindingFormatter.summarizeWorstFinding(additions));
+  }
+
+  private static List<VerificationFinding> createFindings(
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
+    List<VerificationFinding> findings = new ArrayList<>();
+    Set<String> wheelPaths = Set.copyOf(ZipArchive.listFileNames(wheel.wheel()).orElse(List.of()));
+    reproducibility.causes().stream()
+        .flatMap(cause -> cause.differences().stream())
+        .distinct()
+        .filter(difference ->
+            difference.kind() != ArchiveDifference.Kind.ARCHIVE
+                && difference.kind() != ArchiveDifference.Kind.RECORD)
+        .collect(
+            Collectors.groupingBy(ArchiveDifference::member, TreeMap::new, Collectors.toList()))
+        .forEach((path, differences) ->
+            findings.add(createFinding(path, differences, wheelPaths.contains(path))));
+    return findings;
+  }
+
+  private static VerificationFinding createFinding(
+      String path, List<ArchiveDifference> differences, boolean isInWheel) {
+    return differences.getFirst().kind() == ArchiveDifference.Kind.MEMBER
+        ? new VerificationFinding(
+            isInWheel ? FindingType.ADDED_FILE : FindingType.MISSING_CONTENT,
+            path,
+            isInWheel,
+            !isInWheel,
+            List.of())
+        : new VerificationFinding(FindingType.CHANGED_FILE, path, true, true, differences)
+            .withHeadlineDetail(
+                VerificationFinding.findFirstAddedLine(differences)
+                    .map(FindingHeadlineDetail.AddedLine::new));
+  }
+}

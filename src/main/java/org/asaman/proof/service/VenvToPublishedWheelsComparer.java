@@ -1,0 +1,297 @@
+package org.asaman.proof.service;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.proof.check.rules.FindingExcerptLoader;
+import org.asaman.proof.check.venv.InstalledWheelComparer;
+import org.asaman.proof.check.venv.VenvBaseInterpreter;
+import org.asaman.proof.check.venv.VenvFileVerifier;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.check.venv.WheelFileHashes;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Compares the files installed in a virtual environment with the published wheels of its packages.
+///
+/// @param comparisonCache the comparisons already made, keyed by wheel path
+record VenvToPublishedWheelsComparer(
+    VirtualEnvironment environment,
+    VenvBaseInterpreter baseInterpreter,
+    PublishedDistributionFetcher fetcher,
+    PythonInterpreter python,
+    ProgressListener listener,
+    Map<Path, InstalledWheelComparer> comparisonCache) {
+  /// Creates a comparer with an empty cache.
+  ///
+  /// @param fallbackInterpreter an interpreter of the same Python version, used if the
+  ///   environment's base interpreter is unknown
+  VenvToPublishedWheelsComparer(
+      VirtualEnvironment environment,
+      VenvBaseInterpreter baseInterpreter,
+      PublishedDistributionFetcher fetcher,
+      PythonInterpreter fallbackInterpreter,
+      ProgressListener listener) {
+    this(
+        environment,
+        baseInterpreter,
+        fetcher,
+        baseInterpreter.interpreter().orElse(fallbackInterpreter),
+        listener,
+        new ConcurrentHashMap<>());
+  }
+
+  /// Narrows `candidates` to the one wheel that most closely matches the release's installed files.
+  InstallableWheelFinder.WheelSelection selectInstalledWheel(
+      Release release, InstallableWheelFinder.WheelSelection candidates) {
+    return new InstallableWheelFinder.WheelSelection(
+        candidates.wheels().stream()
+            .filter(wheel -> wheel.release().equals(release))
+            .min(
+                Comparator.comparingLong(wheel ->
+                    compareWithInstalledFiles(release, fetchWheel(wheel)).differenceCount()))
+            .stream()
+            .toList(),
+        List.of(),
+        candidates.missing(),
+        candidates.yanked());
+  }
+
+  Path fetchWheel(WheelToVerify.Published wheel) {
+    return fetcher.store().verifiedPath(fetcher.download(wheel));
+  }
+
+  InstalledWheelComparer compareWithInstalledFiles(Release release, Path wheel) {
+    return comparisonCache.computeIfAbsent(
+        wheel,
+        _ ->
+            new InstalledWheelComparer(environment, release, WheelFileHashes.read(release, wheel)));
+  }
+
+  boolean matchesInstalledFiles(Release release, Path wheel) {
+    return compareWithInstalledFiles(release, wheel).differenceCount() == 0;
+  }
+
+  /// Compares the installed files with their wheels, and returns `wheelResults` updated with any
+  /// modifications.
+  ///
+  /// @param seedWheels the wheels bundled with Python, such as pip. Each gets a result only if its
+  ///   installed files were modified
+  /// @param onSkipped receives the unmodified seed packages and the files that were not checked
+  List<WheelVerificationResult> verifyInstalledFiles(
+      List<WheelVerificationResult> wheelResults,
+      Map<Release, Path> seedWheels,
+      Consumer<VerificationCoverage.SkippedItem> onSkipped) {
+    Map<Release, Path> wheelsByRelease = new HashMap<>(seedWheels);
+    for (WheelVerificationResult wheelResult : wheelResults) {
+      DistributionFileId artifact = wheelResult.artifact();
+      artifact
+          .wheelName()
+          .filter(_ -> !wheelResult.isAltered())
+          .ifPresent(name ->
+              wheelsByRelease.put(
+                  name.release(),
+                  fetchWheel(
+                      new WheelToVerify.Published(
+                          name.fileName(), artifact.sha256(), Optional.empty()))));
+    }
+    VenvFileVerifier fileVerifier = compareAllWheels(wheelsByRelease, Optional.empty());
+    fileVerifier.uncheckedFiles().forEach(onSkipped);
+    List<VerificationFinding> unownedFileFindings =
+        new ArrayList<>(fileVerifier.findings(Optional.empty()));
+    List<WheelVerificationResult> results = new ArrayList<>();
+    for (WheelVerificationResult wheelResult : wheelResults) {
+      Optional<Release> release = wheelResult.artifact().release();
+      results.add(
+          release.filter(wheelsByRelease::containsKey).isPresent() || wheelResult.isAltered()
+              ? classifyInstalledChanges(
+                  wheelResult, fileVerifier.findings(release), unownedFileFindings)
+              : wheelResult.withWheelComparison(
+                  new CheckNotRunResult(
+                      "has no published wheel to compare its installed files with")));
+    }
+    for (Release seed : seedWheels.keySet()) {
+      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(seed));
+      if (findings.isEmpty()) {
+        onSkipped.accept(
+            new VerificationCoverage.SkippedItem(
+                VerificationCoverage.SkipReason.SEED, seed.displayName()));
+      } else {
+        results.add(
+            failIfModified(
+                WheelVerificationResult.unknown(DistributionFileId.of(seed), ""), findings));
+      }
+    }
+    results.addAll(collectEnvironmentFailures(fileVerifier, unownedFileFindings));
+    return results;
+  }
+
+  VenvFileVerifier compareAllWheels(Map<Release, Path> wheelsByRelease, Optional<Path> wheelhouse) {
+    Map<Release, InstalledWheelComparer> comparers = new TreeMap<>();
+    wheelsByRelease.forEach(
+        (release, file) -> comparers.put(release, compareWithInstalledFiles(release, file)));
+    VenvFileVerifier fileVerifier =
+        new VenvFileVerifier(
+            environment,
+            new VenvFileVerifier.ExpectedPackages(comparers, wheelhouse, false),
+            baseInterpreter,
+            python);
+    warnAboutUncheckedFiles(
+        fileVerifier,
+        VerificationCoverage.SkipReason.PYTEST_BYTECODE,
+        "it is bytecode from pytest; delete it to be safe");
+    warnAboutUncheckedFiles(
+        fileVerifier,
+        VerificationCoverage.SkipReason.FILE_MANAGER,
+        "a file manager left it, and Python does not load it");
+    return fileVerifier;
+  }
+
+  /// Updates a wheel's result with the differences in its installed files. If the differences
+  /// suggest a local build (different metadata or binaries, or missing files), the failure says
+  /// that another wheel is installed instead of reporting tampering.
+  ///
+  /// @param unownedFileFindings findings for files that belong to no package. This method removes
+  ///   those that a local build explains
+  private WheelVerificationResult classifyInstalledChanges(
+      WheelVerificationResult wheelResult,
+      List<VerificationFinding> changes,
+      List<VerificationFinding> unownedFileFindings) {
+    Optional<Set<String>> installedPaths =
+        wheelResult
+            .artifact()
+            .release()
+            .filter(_ -> !changes.isEmpty())
+            .flatMap(environment::listFilesIfUnmodified);
+    if (installedPaths.isEmpty()) {
+      return failIfModified(wheelResult, changes);
+    }
+    Predicate<VerificationFinding> isExplainedByLocalBuild =
+        finding ->
+            finding.type() == FindingType.INSTALLED_REMOVED
+                || (installedPaths.get().contains(finding.path())
+                    && (VerificationFinding.isDistInfoPath(finding.path())
+                        || NormalizedWheelFileList.isExtensionModule(finding.path())
+                        || BundledLibrary.fromPath(finding.path()).isPresent()));
+    if (changes.stream().noneMatch(isExplainedByLocalBuild)) {
+      return failIfModified(wheelResult, changes);
+    }
+    unownedFileFindings.removeIf(
+        isExplainedByLocalBuild.or(finding ->
+            finding.path().startsWith("../") && installedPaths.get().contains(finding.path())));
+    String changedFileList =
+        ProblemFormatter.abbreviateList(
+            changes.stream()
+                .sorted(VerificationFinding.WORST_FIRST)
+                .map(VerificationFinding::path)
+                .toList(),
+            5);
+    return WheelVerificationResult.unknown(
+            wheelResult.artifact(),
+            "is installed from another wheel than the published one (see "
+                + changedFileList
+                + "); if you built it, add --wheels DIR")
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
+  }
+
+  /// Returns the failures that concern no dependency: problems in the user's own installed
+  /// projects, in `pyvenv.cfg`, and in files that belong to no package.
+  List<WheelVerificationResult> collectEnvironmentFailures(
+      VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
+    List<WheelVerificationResult> results = new ArrayList<>();
+    for (Release ownProject : environment.firstPartyReleases()) {
+      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(ownProject));
+      if (!findings.isEmpty()) {
+        results.add(
+            failIfModified(
+                WheelVerificationResult.unknown(DistributionFileId.of(ownProject), ""), findings));
+      }
+    }
+    DistributionFileId venvConfigId =
+        DistributionFileId.ofName(
+            environment.root().resolve(VirtualEnvironment.CONFIG_FILE_NAME).toString());
+    baseInterpreter
+        .findConfigProblem()
+        .ifPresent(explanation ->
+            results.add(
+                WheelVerificationResult.unknown(venvConfigId, explanation)
+                    .withPublicationStatus(WheelPublicationInfo.Status.ALTERED)));
+    if (!unownedFileFindings.isEmpty()) {
+      results.add(
+          failIfModified(
+              WheelVerificationResult.unknown(
+                  DistributionFileId.ofName(environment.root().toString()), ""),
+              unownedFileFindings));
+    }
+    return results;
+  }
+
+  private void warnAboutUncheckedFiles(
+      VenvFileVerifier fileVerifier, VerificationCoverage.SkipReason reason, String explanation) {
+    List<String> uncheckedFiles =
+        fileVerifier.uncheckedFiles().stream()
+            .filter(skippedItem -> skippedItem.reason() == reason)
+            .map(VerificationCoverage.SkippedItem::name)
+            .toList();
+    if (!uncheckedFiles.isEmpty()) {
+      listener.warn(
+          uncheckedFiles.getFirst()
+              + ResultAndFindingFormatter.formatMoreFilesSuffix(uncheckedFiles.size() - 1)
+              + " was not checked: "
+              + explanation);
+    }
+  }
+
+  /// Returns a failing result if `changes` lists any modified installed files, even if the wheel
+  /// itself passed. Otherwise returns `wheelResult` unchanged.
+  WheelVerificationResult failIfModified(
+      WheelVerificationResult wheelResult, List<VerificationFinding> changes) {
+    if (changes.isEmpty()) {
+      return wheelResult;
+    }
+    WheelToSdistStageResult previousOutcome = wheelResult.wheelComparison();
+    List<VerificationFinding> findings =
+        new ArrayList<>(
+            FindingExcerptLoader.attachExcerptsFromEnvironment(
+                changes, environment.sitePackages(), environment.root()));
+    String summary = ResultAndFindingFormatter.summarizeWorstFinding(findings);
+    findings.addAll(
+        previousOutcome instanceof QuickCheckResult ? List.of() : previousOutcome.findings());
+    return wheelResult
+        .withWheelComparison(
+            WheelToSdistStageResult.of(
+                WheelMatchLevel.DIFFERS,
+                summary,
+                previousOutcome.causes(),
+                previousOutcome.remarks(),
+                findings))
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
+  }
+}

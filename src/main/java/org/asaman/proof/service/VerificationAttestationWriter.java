@@ -1,0 +1,118 @@
+package org.asaman.proof.service;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.SlsaProvenance;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.UsedRebuildInputs;
+
+/// Writes signed attestations for wheel verification results.
+///
+/// @param locallyBuiltWheels the verified wheels that asaman built, with their build records
+/// @param store the cache that holds the attestations downloaded from trusted builders
+public record VerificationAttestationWriter(
+    List<WheelVerificationResult> results,
+    List<WheelWithBuildRecord> locallyBuiltWheels,
+    DiskCacheStore store) {
+  private static final int MAX_NOTES = 100;
+
+  /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. Skips
+  /// `--quick` results, and downloaded wheels that do not match the file on the index.
+  public void writeTo(AttestationFolder attestationDirectory) {
+    results.stream()
+        .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickCheckResult))
+        .forEach(wheelResult -> writeAttestation(wheelResult, attestationDirectory));
+  }
+
+  private void writeAttestation(
+      WheelVerificationResult wheelResult, AttestationFolder attestationDirectory) {
+    Optional<TrustedBuilderVotes> votes = wheelResult.votes();
+    DistributionFileId artifact = wheelResult.artifact();
+    WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
+    LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
+    Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
+    votes.ifPresent(builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
+    if (rebuildSummary.rebuiltWheel().isPresent()
+        && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
+      attestationDirectory.addRebuildProvenance(
+          rebuildSummary.recipe().orElseThrow(),
+          rebuildSummary.rebuiltWheel().get(),
+          new SlsaProvenance.PublishedWheelComparison(
+              artifact.filename(),
+              artifact.sha256(),
+              strictResult.matchLevel(),
+              strictResult.summary(),
+              Optional.of(wheelResult.matchLevel())
+                  .filter(result -> result != strictResult.matchLevel()),
+              wheelResult.notes().stream()
+                  .limit(MAX_NOTES)
+                  .map(note ->
+                      DisplayTextSanitizer.truncate(
+                          note.path() + " " + ResultAndFindingFormatter.describeFinding(note), 500))
+                  .toList(),
+              wheelResult.hasCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+              FindingType.RULES_VERSION,
+              strictResult.repositoryCheck()),
+          votes);
+    } else if (locallyBuiltWheel.isPresent()) {
+      rebuildSummary
+          .inputs()
+          .flatMap(UsedRebuildInputs::rebuilt)
+          .ifPresent(record ->
+              attestationDirectory.addBuildProvenance(record, locallyBuiltWheel.get().wheel()));
+    } else if (!wheelResult.isAltered()
+        && votes.filter(TrustedBuilderVotes::wasReproducedByOthers).isPresent()) {
+      attestationDirectory.addVerificationSummary(
+          artifact.wheelName().orElseThrow(),
+          artifact.sha256(),
+          Optional.empty(),
+          Optional.empty(),
+          votes,
+          strictResult.repositoryCheck());
+    } else {
+      artifact.wheelName().ifPresent(attestationDirectory::deleteVerificationSummary);
+    }
+  }
+
+  /// Copies the attestations of the agreeing trusted builders to the output directory, so that
+  /// readers can check what the signed summary is based on.
+  private void copyBuilderAttestations(
+      TrustedBuilderVotes votes, AttestationFolder attestationDirectory) {
+    votes.confirmingVotes().stream()
+        .flatMap(vote -> vote.statement().stream())
+        .forEach(file ->
+            store
+                .findBySha256(file.sha256())
+                .ifPresent(digest ->
+                    attestationDirectory.copyFile(file.path(), store.verifiedPath(digest))));
+  }
+
+  /// Returns true if the result is for a published wheel that sits among the user's locally built
+  /// wheels, as with `only-binary`.
+  public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
+    return wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
+        || wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY)
+        || (!locallyBuiltWheels.isEmpty()
+            && !wheelResult.artifact().filename().isEmpty()
+            && findLocallyBuiltWheel(wheelResult).isEmpty());
+  }
+
+  public Optional<WheelWithBuildRecord> findLocallyBuiltWheel(WheelVerificationResult wheelResult) {
+    return locallyBuiltWheels.stream()
+        .filter(builtWheel -> builtWheel.digest().hash().equals(wheelResult.artifact().sha256()))
+        .findFirst();
+  }
+}

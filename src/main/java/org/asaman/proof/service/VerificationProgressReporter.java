@@ -1,0 +1,60 @@
+package org.asaman.proof.service;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+
+/// Reports the status of each release to a [ProgressListener] while verification is running.
+record VerificationProgressReporter(ProgressListener listener, VerificationPolicy policy) {
+  /// Reports the first wheel with files that its sdist does not explain. This gives the user early
+  /// feedback, because the rebuilds that follow may take minutes.
+  void reportQuickCheckFailure(Stream<WheelVerificationResult> results) {
+    results
+        .map(policy::evaluate)
+        .filter(decision -> decision.fails() && decision.acceptedViolations().findAny().isEmpty())
+        .map(WheelWithPolicyDecisions::result)
+        .filter(result -> result.wheelComparison().label() == VerificationResultLabel.UNEXPLAINED)
+        .findFirst()
+        .map(result ->
+            new ProgressEvent.Note(
+                result.displayName() + " is unexplained so far: " + result.summary()))
+        .ifPresent(listener::onEvent);
+  }
+
+  /// Reports the most severe result for a release, and returns `results` unchanged. Reports nothing
+  /// for a wheel that asaman built, because its rebuild emits its own progress events.
+  List<WheelVerificationResult> reportFinishedRelease(
+      ReleaseVerificationPlan plan, List<WheelVerificationResult> results) {
+    if (plan.rebuildRequest().isEmpty()) {
+      Set<VerificationResultLabel> labels = EnumSet.noneOf(VerificationResultLabel.class);
+      results.forEach(result -> labels.add(result.wheelComparison().label()));
+      results.forEach(result ->
+          result.repositoryCheck().map(GitRepositoryCheckResult::label).ifPresent(labels::add));
+      listener.onEvent(
+          createFinishedEvent(plan.release(), VerificationResultLabel.mostSevere(labels)));
+    }
+    return results;
+  }
+
+  static ProgressEvent createFinishedEvent(Release release, VerificationResultLabel label) {
+    ProgressEvent.Outcome outcome =
+        switch (label) {
+          case MATCH, REPACKED, EQUIVALENT, COMPILED, TRACED -> ProgressEvent.Outcome.REPRODUCIBLE;
+          case DIFFERS -> ProgressEvent.Outcome.DIFFERENT;
+          default -> ProgressEvent.Outcome.FAILED;
+        };
+    return new ProgressEvent.Finished(
+        release.displayName(),
+        outcome,
+        label == VerificationResultLabel.DIFFERS ? "" : label.toString());
+  }
+}

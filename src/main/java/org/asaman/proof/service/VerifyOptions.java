@@ -1,0 +1,67 @@
+package org.asaman.proof.service;
+
+import java.util.Optional;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.policy.VerificationPolicy;
+
+/// The options for a [WheelVerificationService].
+///
+/// @param asamanVersion the program name and version, such as `asaman 1.0.0`
+/// @param buildRequest the input files, indexes, interpreters and sandbox to use
+/// @param isQuickCheck true to compare wheels with their sdists without rebuilding
+/// @param checksAllPlatforms true to also check wheels for other platforms and Python versions
+/// @param checksMachineCode true to verify native binaries by rebuilding with the publisher's
+///   compiler
+/// @param hasExplicitRequireOption true if the user set `--require` or the matching setting, even
+///   to its default value
+/// @param maxBuildAttempts the maximum number of build configurations to try per wheel
+public record VerifyOptions(
+    String asamanVersion,
+    BuildRequest buildRequest,
+    GroupAndExtraSelection groupsAndExtras,
+    PublishedDistributionFetcher.WheelFilter wheelKind,
+    boolean isQuickCheck,
+    boolean checksAllPlatforms,
+    boolean checksMachineCode,
+    boolean hasExplicitRequireOption,
+    int maxBuildAttempts,
+    LocalRebuildPolicy rebuildPolicy,
+    Optional<TrustedBuildersConfig> trustedBuilders,
+    VerificationPolicy policy) {
+  public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
+
+  /// Returns true if `asaman verify wheels` must compile even the packages listed in `only-binary`,
+  /// because the user asked for a non-default level of verification.
+  boolean compilesOnlyBinaryPackages() {
+    return checksMachineCode
+        || hasExplicitRequireOption
+        || policy.strictness() != VerificationStrictness.DEFAULT;
+  }
+
+  /// Creates the options for `asaman serve`. The server always rebuilds wheels itself, so that its
+  /// users do not have to trust any third-party builder.
+  public static VerifyOptions forServer(
+      String asamanVersion,
+      BuildRequest buildRequest,
+      GroupAndExtraSelection groupsAndExtras,
+      boolean checksMachineCode,
+      VerificationPolicy policy) {
+    return new VerifyOptions(
+        asamanVersion,
+        buildRequest,
+        groupsAndExtras,
+        PublishedDistributionFetcher.WheelFilter.BEST,
+        false,
+        false,
+        checksMachineCode,
+        true,
+        DEFAULT_MAX_BUILD_ATTEMPTS,
+        LocalRebuildPolicy.ALWAYS,
+        Optional.empty(),
+        policy);
+  }
+}

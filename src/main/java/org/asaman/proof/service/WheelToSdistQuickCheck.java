@@ -1,0 +1,231 @@
+package org.asaman.proof.service;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.quick.WheelToSdistComparer;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.UnlistedDependencyFinder;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.service.cache.QuickCheckResultCache;
+
+/// Downloads wheels and compares their files with their sdists, without running a build. Implements
+/// `asaman verify --quick`.
+final class WheelToSdistQuickCheck {
+  /// Limits memory use, because each running comparison holds an sdist's entire file list.
+  private static final int MAX_CONCURRENT_COMPARISONS = 2;
+
+  private final PublishedDistributionFetcher fetcher;
+  private final DiskCacheStore store;
+  private final QuickCheckResultCache cache;
+  private final Semaphore comparisonPermits = new Semaphore(MAX_CONCURRENT_COMPARISONS);
+
+  WheelToSdistQuickCheck(PublishedDistributionFetcher fetcher, String asamanVersion) {
+    this.fetcher = fetcher;
+    this.store = fetcher.store();
+    this.cache = new QuickCheckResultCache(store, asamanVersion);
+  }
+
+  private record FetchedSdist(String filename, Digest digest) {}
+
+  /// A wheel and its sdist, both stored in the local cache.
+  ///
+  /// @param publishedSha256 the SHA-256 that the index lists for this wheel's file name, if any
+  private record FetchedWheel(
+      WheelName name,
+      Path file,
+      String sha256,
+      Optional<String> publishedSha256,
+      FetchedSdist sdist) {}
+
+  /// Returns the wheel's cached result from an earlier run, without contacting the package index.
+  Optional<WheelVerificationResult> findCachedResult(WheelToVerify target) {
+    return target instanceof WheelToVerify.Published wheel
+        ? cache
+            .find(wheel)
+            .map(outcome ->
+                createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome))
+        : Optional.empty();
+  }
+
+  /// Compares the wheels of one release with their sdist, which is read only once.
+  Map<WheelToVerify, WheelVerificationResult> check(List<WheelToVerify> wheels)
+      throws InterruptedException {
+    Map<WheelToVerify, WheelVerificationResult> results = new LinkedHashMap<>();
+    Map<WheelToVerify, FetchedWheel> fetchedWheels = new LinkedHashMap<>();
+    for (WheelToVerify wheel : wheels) {
+      try {
+        fetchedWheels.put(wheel, fetchWheelAndSdist(wheel));
+      } catch (AsamanException e) {
+        results.put(wheel, createErrorResult(wheel, e.problem()));
+      }
+    }
+    Map<FetchedSdist, SdistFileTree> openSdists = new HashMap<>();
+    Map<FetchedSdist, StaticallyAnalyzedProject> projects = new HashMap<>();
+    comparisonPermits.acquire();
+    try {
+      fetchedWheels.forEach((wheel, fetchedWheel) -> {
+        try {
+          results.put(
+              wheel,
+              compare(
+                  fetchedWheel,
+                  sdist ->
+                      projects.computeIfAbsent(
+                          sdist,
+                          _ ->
+                              StaticallyAnalyzedProject.analyze(
+                                  openSdists.computeIfAbsent(
+                                      sdist,
+                                      _ ->
+                                          SdistFileTree.read(
+                                              sdist.filename(),
+                                              store.verifiedPath(sdist.digest()),
+                                              store)),
+                                  fetchedWheel.name().release()))));
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+          results.put(
+              wheel,
+              createErrorResult(
+                  wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e)));
+        }
+      });
+    } finally {
+      comparisonPermits.release();
+      openSdists.values().forEach(SdistFileTree::close);
+    }
+    return results;
+  }
+
+  private FetchedWheel fetchWheelAndSdist(WheelToVerify target) {
+    ProjectName project = target.release().name();
+    PublishedDistributionFetcher.WheelAndSdist indexFiles = fetcher.findWheelAndSdist(target);
+    DistributionFile sdist = indexFiles.sdist();
+    FetchedSdist fetchedSdist =
+        new FetchedSdist(
+            sdist.filename(),
+            sdist
+                .sha256()
+                .flatMap(store::findBySha256)
+                .orElseGet(() -> fetcher.download(project, sdist)));
+    if (target instanceof WheelToVerify.OnDisk wheel) {
+      // Copy the wheel into the cache, so that the file cannot change between hashing and
+      // comparison.
+      Digest copyDigest = store.putFile(wheel.path());
+      return new FetchedWheel(
+          wheel.name(),
+          store.verifiedPath(copyDigest),
+          copyDigest.hash(),
+          fetcher.findExpectedSha256(wheel),
+          fetchedSdist);
+    }
+    DistributionFile wheel = indexFiles.wheel().orElseThrow();
+    Digest wheelDigest = fetcher.download(project, wheel);
+    return new FetchedWheel(
+        WheelName.parse(wheel.filename()),
+        store.verifiedPath(wheelDigest),
+        wheelDigest.hash(),
+        Optional.of(wheelDigest.hash()),
+        fetchedSdist);
+  }
+
+  private WheelVerificationResult compare(
+      FetchedWheel wheel, Function<FetchedSdist, StaticallyAnalyzedProject> projectLoader) {
+    WheelToVerify.Published cacheKey =
+        new WheelToVerify.Published(
+            wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
+    QuickCheckResult outcome =
+        cache
+            .find(cacheKey)
+            .orElseGet(() -> {
+              StaticallyAnalyzedProject project = projectLoader.apply(wheel.sdist());
+              try (WheelFileTree wheelFiles =
+                  new WheelFileTree(wheel.name().fileName(), wheel.file())) {
+                wheelFiles
+                    .readBytes(
+                        wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
+                    .ifPresent(metadata ->
+                        UnlistedDependencyFinder.cacheRequiresDist(
+                            store, wheel.sha256(), PackageMetadataHeaders.parse(metadata)));
+                return cache.put(
+                    cacheKey, WheelToSdistComparer.compare(wheel.name(), wheelFiles, project));
+              }
+            });
+    return failUnlessPublished(
+        createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
+        wheel.publishedSha256());
+  }
+
+  private static WheelVerificationResult createResult(
+      DistributionFileId wheelId, QuickCheckResult outcome) {
+    return WheelVerificationResult.of(wheelId, outcome)
+        .withPublicationStatus(WheelPublicationInfo.Status.PUBLISHED);
+  }
+
+  /// Returns `result` unchanged if the wheel's hash equals `publishedSha256`, and a failure
+  /// otherwise. An unpublished wheel must never pass, because this check does not inspect machine
+  /// code.
+  private static WheelVerificationResult failUnlessPublished(
+      WheelVerificationResult result, Optional<String> publishedSha256) {
+    if (publishedSha256.equals(Optional.of(result.artifact().sha256()))) {
+      return result;
+    }
+    String mismatchMessage = WheelPublicationInfo.formatMismatchMessage(publishedSha256);
+    return result
+        .withWheelComparison(
+            WheelToSdistStageResult.of(
+                publishedSha256.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+                mismatchMessage,
+                List.of(),
+                List.of(mismatchMessage),
+                result.wheelComparison().findingsWithoutNotes()))
+        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
+  }
+
+  WheelVerificationResult createErrorResult(WheelToVerify target, Problem problem) {
+    WheelVerificationResult failure =
+        VerificationErrorClassification.classify(problem)
+            .toVerificationResult(target.release(), ProblemFormatter.lines(problem));
+    DistributionFileId artifact =
+        switch (target) {
+          case WheelToVerify.Published wheel -> DistributionFileId.of(wheel.name(), wheel.sha256());
+          case WheelToVerify.OnDisk wheel ->
+              DistributionFileId.of(wheel.name(), wheel.digest().hash());
+          case WheelToVerify.ByRecipe _ -> failure.artifact();
+        };
+    WheelVerificationResult result =
+        WheelVerificationResult.of(artifact, failure.wheelComparison())
+            .withPublication(failure.publication());
+    try {
+      return target instanceof WheelToVerify.OnDisk wheel && !problem.isTransient()
+          ? failUnlessPublished(result, fetcher.findExpectedSha256(wheel))
+          : result;
+    } catch (AsamanException _) {
+      return result; // The result already describes the index error.
+    }
+  }
+}

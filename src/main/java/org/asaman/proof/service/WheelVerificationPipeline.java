@@ -1,0 +1,334 @@
+package org.asaman.proof.service;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
+import org.asaman.proof.compare.diff.JvmHeapTrimmer;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.MachineCodeEquivalenceReport;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.PolicyDecisionStatus;
+
+/// Runs the verification stages in order: compares a wheel's files with its sdist, rebuilds the
+/// wheel, and compares the sdist with its Git commit.
+///
+/// @param repositoryCheckRunner runs the Git comparison; present only with `--repository`
+record WheelVerificationPipeline(
+    PublishedDistributionFetcher fetcher,
+    WheelToSdistQuickCheck quickCheck,
+    RebuildCheckResultProvider rebuildProvider,
+    WheelWithBuildRecordVerifier buildRecordVerifier,
+    Optional<GitRepositoryCheckRunner> repositoryCheckRunner,
+    VerifyOptions options,
+    ProgressListener warningListener) {
+  private static final int MAX_CONCURRENT_DOWNLOADS = 8;
+
+  /// How a published wheel is checked against its sdist.
+  enum CheckMode {
+    /// Compares the wheel's files with the sdist without building. An existing rebuild result,
+    /// cached or from trusted builders, may override the outcome.
+    SCREEN,
+    /// Compares the wheel's files with the sdist, and ignores existing rebuild results. Used for
+    /// `only-binary` wheels, whose bundled libraries would fail a rebuild comparison.
+    SCREEN_ONLY,
+    REBUILD,
+    /// Rebuilds the wheel even if a rebuild result is cached.
+    REBUILD_AGAIN,
+    /// Reports the wheel as `unknown`, because it targets a platform that this server cannot build
+    /// for. The server offers only wheels that were rebuilt.
+    OTHER_SYSTEM;
+
+    boolean needsQuickCheck() {
+      return this == SCREEN || this == SCREEN_ONLY;
+    }
+  }
+
+  List<WheelVerificationResult> run(
+      List<ReleaseVerificationPlan> plans,
+      Function<WheelToVerify, CheckMode> checkModeSelector,
+      ProgressListener listener)
+      throws InterruptedException {
+    return run(plans, checkModeSelector, UnaryOperator.identity(), listener);
+  }
+
+  /// Verifies the wheels in `plans` and returns their results.
+  ///
+  /// @param adjustQuickResult transforms the result of each wheel-to-sdist file comparison before
+  ///   the result is used or reported
+  List<WheelVerificationResult> run(
+      List<ReleaseVerificationPlan> plans,
+      Function<WheelToVerify, CheckMode> checkModeSelector,
+      UnaryOperator<WheelVerificationResult> adjustQuickResult,
+      ProgressListener listener)
+      throws InterruptedException {
+    VerificationProgressReporter progress =
+        new VerificationProgressReporter(listener, options.policy());
+
+    // First, compare each published wheel's files with its sdist. Skip wheels that have a cached
+    // comparison, or that a recipe file or trusted builders already cover.
+    Map<WheelToVerify, WheelVerificationResult> quickResults = new ConcurrentHashMap<>();
+    List<List<WheelToVerify>> pendingWheelsByPlan =
+        ParallelTasks.mapIo(
+            plans,
+            plan -> {
+              List<WheelToVerify> wheels = new ArrayList<>(plan.wheels());
+              wheels.removeIf(wheel ->
+                  !checkModeSelector.apply(wheel).needsQuickCheck()
+                      && !rebuildProvider.needsLocalRecipeSearch(wheel));
+              wheels.forEach(wheel ->
+                  quickCheck
+                      .findCachedResult(wheel)
+                      .map(adjustQuickResult)
+                      .ifPresent(result -> quickResults.put(wheel, result)));
+              wheels.removeIf(quickResults::containsKey);
+              return wheels;
+            });
+    LargeDownloadNotice.forWheels(pendingWheelsByPlan, fetcher).ifPresent(listener::onEvent);
+    List<Integer> planIndexes = IntStream.range(0, plans.size()).boxed().toList();
+    ParallelTasks.InterruptibleFunction<Integer, ReleaseVerificationPlan> runQuickCheck =
+        i -> {
+          quickCheck
+              .check(pendingWheelsByPlan.get(i))
+              .forEach((wheel, result) -> quickResults.put(wheel, adjustQuickResult.apply(result)));
+          JvmHeapTrimmer.trim();
+          return plans.get(i);
+        };
+
+    // Next, run the rebuilds and Git comparisons. With `--quick`, each release continues
+    // immediately. Otherwise, all file comparisons are reported before the first build starts.
+    IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> resultsByRebuildRequest =
+        new IdentityHashMap<>();
+    ParallelTasks.InterruptibleFunction<ReleaseVerificationPlan, List<WheelVerificationResult>>
+        verifyAndReport =
+            plan ->
+                progress.reportFinishedRelease(
+                    plan,
+                    verifyRelease(plan, quickResults, resultsByRebuildRequest, checkModeSelector));
+    if (options.isQuickCheck()) {
+      return flatten(
+          ParallelTasks.map(
+              MAX_CONCURRENT_DOWNLOADS,
+              planIndexes,
+              i -> verifyAndReport.apply(runQuickCheck.apply(i))));
+    }
+    for (ReleaseVerificationPlan plan :
+        ParallelTasks.map(MAX_CONCURRENT_DOWNLOADS, planIndexes, runQuickCheck)) {
+      progress.reportQuickCheckFailure(
+          plan.wheels().stream()
+              .filter(wheel -> rebuildProvider.cache().findLatest(wheel).isEmpty())
+              .flatMap(wheel -> Stream.ofNullable(quickResults.get(wheel))));
+    }
+
+    // Rebuild all wheels that have a build record in one batch, the same way `asaman build` built
+    // them.
+    List<WheelRebuildRequest> rebuildRequests =
+        plans.stream().flatMap(plan -> plan.rebuildRequest().stream()).toList();
+    if (!rebuildRequests.isEmpty()) {
+      resultsByRebuildRequest.putAll(buildRecordVerifier.verifyAll(rebuildRequests));
+    }
+    return flatten(
+        SlowestReleaseFirstScheduler.run(
+            options.buildRequest().settings().jobs(), plans, fetcher.store(), verifyAndReport));
+  }
+
+  /// Compares each wheel's files with its sdist, without running rebuilds or using existing rebuild
+  /// results.
+  List<WheelVerificationResult> runQuickChecksOnly(List<ReleaseVerificationPlan> plans)
+      throws InterruptedException {
+    return flatten(
+        ParallelTasks.map(
+            MAX_CONCURRENT_DOWNLOADS,
+            plans,
+            plan ->
+                Stream.concat(
+                        plan.knownResults().stream(),
+                        quickCheck.check(plan.wheels()).values().stream())
+                    .toList()));
+  }
+
+  private static List<WheelVerificationResult> flatten(
+      List<List<WheelVerificationResult>> resultsByRelease) {
+    return resultsByRelease.stream().flatMap(List::stream).toList();
+  }
+
+  /// Verifies each wheel of one release. With `--repository`, also compares the release with its
+  /// Git commit.
+  private List<WheelVerificationResult> verifyRelease(
+      ReleaseVerificationPlan plan,
+      Map<WheelToVerify, WheelVerificationResult> quickResults,
+      Map<WheelRebuildRequest, WheelVerificationResult> resultsByRebuildRequest,
+      Function<WheelToVerify, CheckMode> checkModeSelector)
+      throws InterruptedException {
+    List<WheelVerificationResult> results = new ArrayList<>();
+    for (WheelVerificationResult result :
+        plan.rebuildRequest()
+            .map(resultsByRebuildRequest::get)
+            .map(List::of)
+            .orElse(plan.knownResults())) {
+      // When there is no published wheel, compare the Git commit with the sdist named in the lock
+      // file or build record.
+      boolean isBuiltFromSdist =
+          result.hasCause(MismatchOrFailureCause.NO_WHEEL)
+              || (plan.rebuildRequest().filter(WheelRebuildRequest::isFromIndex).isPresent()
+                  && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS));
+      results.add(
+          isBuiltFromSdist && repositoryCheckRunner.isPresent()
+              ? result.withCommitComparison(
+                  repositoryCheckRunner.get().checkSdists(plan.dependency()))
+              : result);
+    }
+    PerReleaseRebuildCache releaseCache = new PerReleaseRebuildCache();
+    for (WheelToVerify wheel : plan.wheels()) {
+      WheelVerificationResult result =
+          verifyWheel(
+              wheel,
+              Optional.ofNullable(quickResults.get(wheel)),
+              checkModeSelector.apply(wheel),
+              releaseCache);
+      results.add(
+          repositoryCheckRunner.isPresent()
+              ? result.withCommitComparison(repositoryCheckRunner.get().checkWheel(wheel, result))
+              : result);
+    }
+    return results.stream().map(plan::addLocationAndYankReason).toList();
+  }
+
+  private WheelVerificationResult verifyWheel(
+      WheelToVerify wheel,
+      Optional<WheelVerificationResult> quickResult,
+      CheckMode checkMode,
+      PerReleaseRebuildCache releaseCache)
+      throws InterruptedException {
+    // If the downloaded wheel did not match the index's hash, keep that failure. A second download
+    // could succeed and hide the mismatch.
+    if (quickResult.filter(WheelVerificationResult::isAltered).isPresent()
+        && wheel instanceof WheelToVerify.Published published
+        && fetcher.store().findBySha256(published.sha256()).isEmpty()) {
+      return quickResult.orElseThrow();
+    }
+    Optional<QuickCheckResult> quickCheckDetails =
+        quickResult.flatMap(WheelVerificationResult::quickCheck);
+    try {
+      WheelVerificationResult result =
+          switch (checkMode) {
+            case SCREEN -> applyExistingRebuildResult(wheel, quickResult.orElseThrow());
+            case SCREEN_ONLY -> quickResult.orElseThrow();
+            case REBUILD -> rebuildProvider.check(wheel, releaseCache, quickCheckDetails);
+            case REBUILD_AGAIN ->
+                rebuildProvider.rebuildIgnoringCache(wheel, releaseCache, quickCheckDetails);
+            case OTHER_SYSTEM ->
+                WheelVerificationResult.unknown(
+                    quickResult.orElseThrow().artifact(),
+                    "is for another system, which has to verify it"
+                        + (options.checksMachineCode()
+                            ? "; " + MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE
+                            : ""));
+          };
+      if (result.hasCause(MismatchOrFailureCause.BUILD_FAILS)
+          && repositoryCheckRunner.isPresent()) {
+        result = retryBuildFromCommit(wheel, result);
+      }
+      return result.hasCause(MismatchOrFailureCause.NO_SDIST)
+          ? addLastVersionWithSdist(wheel, result)
+          : result.withQuickCheck(quickCheckDetails);
+    } catch (AsamanException e) {
+      // This error affects the whole run. Per-release errors were already converted to results.
+      throw e;
+    } catch (RuntimeException | StackOverflowError e) {
+      return quickCheck.createErrorResult(
+          wheel, VerificationErrorClassification.toReleaseProblem(wheel.release(), e));
+    }
+  }
+
+  /// Rebuilds the wheel from its Git commit after the sdist failed to build. Returns `failedResult`
+  /// if the retry does not help, or if trusted builders must agree on the result.
+  private WheelVerificationResult retryBuildFromCommit(
+      WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
+    Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
+    if (commit.isEmpty() || failedResult.votes().isPresent()) {
+      return failedResult;
+    }
+    WheelVerificationResult result =
+        rebuildProvider.rebuildVerifier().reproduce(wheel, commit.get());
+    return result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ? result : failedResult;
+  }
+
+  /// Combines a `--quick` result with existing rebuild results. A passing rebuild overrides a
+  /// failing quick check.
+  ///
+  /// A differing rebuild fails the wheel only if a trusted builder reported it. A difference in the
+  /// local cache only causes a warning, because other machines would not see it.
+  private WheelVerificationResult applyExistingRebuildResult(
+      WheelToVerify wheel, WheelVerificationResult quickResult) {
+    if (quickResult.isAltered()) {
+      return quickResult;
+    }
+    WheelVerificationResult resultWithoutLocalCache =
+        rebuildProvider
+            .findTrustedBuilderResult(wheel)
+            .filter(builderResult ->
+                builderResult.matchLevel() == WheelMatchLevel.DIFFERS
+                    || turnsFailureIntoPass(builderResult, quickResult))
+            .orElse(quickResult);
+    Optional<WheelVerificationResult> cachedResult = rebuildProvider.findCachedLocalResult(wheel);
+    cachedResult
+        .filter(localResult ->
+            localResult.matchLevel() == WheelMatchLevel.DIFFERS
+                && failsPolicy(localResult)
+                && !failsPolicy(resultWithoutLocalCache))
+        .ifPresent(localResult ->
+            warningListener.warn(
+                "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
+                    .formatted(localResult.displayName(), localResult.summary())));
+    return cachedResult
+        .filter(localResult -> turnsFailureIntoPass(localResult, resultWithoutLocalCache))
+        .orElse(resultWithoutLocalCache);
+  }
+
+  private boolean turnsFailureIntoPass(
+      WheelVerificationResult rebuildResult, WheelVerificationResult currentResult) {
+    PolicyDecisionStatus currentStatus =
+        options.policy().evaluate(currentResult).wheelDecision().status();
+    return currentStatus != PolicyDecisionStatus.PASSES
+        && currentStatus != PolicyDecisionStatus.ACCEPTED
+        && !failsPolicy(rebuildResult);
+  }
+
+  private boolean failsPolicy(WheelVerificationResult result) {
+    return options.policy().evaluate(result).fails();
+  }
+
+  private WheelVerificationResult addLastVersionWithSdist(
+      WheelToVerify wheel, WheelVerificationResult result) {
+    try {
+      return result.withPublication(
+          result
+              .publication()
+              .withLastVersionWithSdist(
+                  wheel instanceof WheelToVerify.Published published
+                      ? published.earlierSdist().map(Version::parse)
+                      : fetcher.findLastVersionWithSdistBefore(wheel.release())));
+    } catch (AsamanException e) {
+      return quickCheck.createErrorResult(wheel, e.problem());
+    }
+  }
+}

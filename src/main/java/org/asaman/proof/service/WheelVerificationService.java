@@ -1,0 +1,458 @@
+package org.asaman.proof.service;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.build.output.AvailableWheelInventory;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
+import org.asaman.proof.check.venv.VenvBaseInterpreter;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.input.BaselineLockFileDiff;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.SyncOutputCheckResults;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.VerifyTargetsResolver;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
+
+/// The entry point for verifying wheels, shared by `asaman verify`, `asaman evidence` and `asaman
+/// serve`.
+public record WheelVerificationService(
+    WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
+
+  /// The results of a verification run, together with the run's targets after their requirements
+  /// were resolved to releases.
+  public record ResultWithTargets(VerificationRunResult verification, VerifyTargets targets) {}
+
+  /// Verifies all targets, and applies the user's policy to decide whether each result passes.
+  public ResultWithTargets verify(VerifyTargets targets, SyncOutputCheckResults syncOutput)
+      throws InterruptedException {
+    validateOptions(targets, syncOutput);
+    BuildRequest request = options.buildRequest();
+    List<WheelVerificationResult> results = new ArrayList<>();
+    VerificationCoverage coverage = syncOutput.coverage();
+    Lazy<ExpectedBuildInputsFinder> expectedInputsFinder =
+        new Lazy<>(() -> buildService.newExpectedInputsFinder(request, listener));
+    List<WheelWithoutBuildRecord> wheelsWithoutRecord =
+        findWheelsWithoutBuildRecord(targets, expectedInputsFinder);
+    for (WheelWithoutBuildRecord wheel : wheelsWithoutRecord) {
+      Optional<WheelVerificationResult> rejection = wheel.findLockViolation();
+      if (rejection.isPresent()) {
+        targets = targets.withoutWheel(wheel.wheel());
+        results.add(rejection.get());
+      }
+    }
+    if (targets.needsIndex()) {
+      if (!options.isQuickCheck()
+          && (options.rebuildPolicy() == LocalRebuildPolicy.ALWAYS
+              || options.trustedBuilders().isEmpty())) {
+        buildService.requireSandbox(request);
+      }
+      try (WheelBuildService.RebuildSession session =
+          openRebuildSession(
+              VerificationPythonFinder.Scope.allIf(
+                  !options.isQuickCheck() || !targets.environments().isEmpty()))) {
+        VerifyTargets resolvedTargets = resolveTargets(targets, session);
+        targets = resolvedTargets;
+        PublishedWheelVerificationRunner runner =
+            new PublishedWheelVerificationRunner(
+                targets, session, createPipeline(session), options, listener);
+        results.addAll(runner.run(environment -> findBaseInterpreter(environment, session)));
+        results.replaceAll(result ->
+            !result.isAltered() && resolvedTargets.isUnpublished(result.artifact())
+                ? result.withPublicationStatus(WheelPublicationInfo.Status.NOT_YET)
+                : result);
+        coverage =
+            runner
+                .computeCoverage(session.inputs(), results)
+                .withBaselineAndQuickMode(
+                    targets.baselineDiff().map(BaselineLockFileDiff::loosenedSettings),
+                    options.isQuickCheck());
+      }
+    }
+    wheelsWithoutRecord.forEach(
+        wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::labelResultForSummary));
+    results.addAll(0, targets.unverifiableResults());
+    results.addAll(0, syncOutput.fileFailures());
+    results.addAll(verifyLocallyBuiltWheels(targets, syncOutput, expectedInputsFinder));
+    return new ResultWithTargets(
+        options.policy().evaluate(deduplicateResults(results), coverage), targets);
+  }
+
+  private void validateOptions(VerifyTargets targets, SyncOutputCheckResults syncOutput) {
+    throwUsageIf(
+        options.isQuickCheck()
+            && (!targets.wheelsWithRecords().isEmpty()
+                || !syncOutput.wheels().isEmpty()
+                || targets.wheelsAndRecipes().stream()
+                    .anyMatch(WheelToVerify.ByRecipe.class::isInstance)),
+        "recipes and wheels with a build record need a rebuild",
+        Hint.of("leave out --quick"));
+    BuildRequest request = options.buildRequest();
+    throwUsageIf(
+        options.isQuickCheck() && request.rootfs().isPresent(),
+        "--root is for builds, and --quick builds nothing",
+        Hint.of("use one"));
+    throwUsageIf(
+        options.checksAllPlatforms() && !targets.environments().isEmpty(),
+        "a virtual environment is for one platform",
+        Hint.of("leave out --all-platforms, or name a lock file"));
+  }
+
+  private List<WheelVerificationResult> verifyLocallyBuiltWheels(
+      VerifyTargets targets,
+      SyncOutputCheckResults syncOutput,
+      Supplier<ExpectedBuildInputsFinder> expectedInputsFinder)
+      throws InterruptedException {
+    List<WheelVerificationResult> results = new ArrayList<>();
+    if (!targets.wheelsWithRecords().isEmpty()) {
+      results.addAll(
+          new WheelVerificationService(
+                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+              .verifyWheelsWithBuildRecord(
+                  targets.wheelsWithRecords(), expectedInputsFinder.get()));
+    }
+    for (SyncedWheelsToVerify wheels : syncOutput.wheels()) {
+      results.addAll(
+          new WheelVerificationService(
+                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+              .verifySyncedWheels(wheels));
+    }
+    return results;
+  }
+
+  private VerifyTargets resolveTargets(
+      VerifyTargets targets, WheelBuildService.RebuildSession session) {
+    VerifyTargetsResolver resolver = new VerifyTargetsResolver(targets);
+    resolver.resolve(session, listener);
+    if (options.checksAllPlatforms()) {
+      resolver.addOtherPlatforms(session.inputs(), resolveGroupsAndExtras());
+    }
+    // With `--since`, skip unchanged packages. A package that previously applied only to other
+    // platforms still needs its rebuild.
+    resolver.skipUnchanged(session, options.groupsAndExtras(), buildService.store(), listener);
+    return resolver.build();
+  }
+
+  private List<WheelVerificationResult> verifySyncedWheels(SyncedWheelsToVerify wheels)
+      throws InterruptedException {
+    OnlyBinaryWheelCheckSelector onlyBinarySelector =
+        new OnlyBinaryWheelCheckSelector(wheels.publishedWheels(), options);
+    // Search for other Python interpreters only for `--repository` or to rebuild a published wheel.
+    // Locally built wheels have already been rebuilt.
+    VerificationPythonFinder.Scope pythonScope =
+        VerificationPythonFinder.Scope.allIf(
+            options.policy().requiresRepository() || onlyBinarySelector.needsAnyRebuild());
+    try (WheelBuildService.RebuildSession session =
+        buildService.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
+      InstallableWheelFinder wheelFinder = createWheelFinder(session);
+      List<ReleaseVerificationPlan> plans = new ArrayList<>();
+      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+          builtWheelsByRequest = new IdentityHashMap<>();
+      for (SyncedWheelsToVerify.LocallyBuiltWheel wheel : wheels.builtWheels()) {
+        plans.add(ReleaseVerificationPlan.forRebuildRequest(wheel.rebuildRequest()));
+        builtWheelsByRequest.put(wheel.rebuildRequest(), wheel);
+      }
+      plans.addAll(
+          ParallelTasks.mapIo(
+              wheels.publishedWheels(),
+              wheel ->
+                  new LockedWheelVerificationPlanner(wheel)
+                      .createPlan(wheelFinder, options.policy().requiresRepository())));
+
+      List<WheelVerificationResult> knownResults =
+          plans.stream().flatMap(plan -> plan.knownResults().stream()).toList();
+      plans.removeIf(plan -> !plan.knownResults().isEmpty());
+      PublishedDistributionFetcher fetcher =
+          new PublishedDistributionFetcher(buildService.store(), session.index());
+      return Stream.concat(
+              createPipeline(session, builtWheelsByRequest)
+                  .run(
+                      plans,
+                      onlyBinarySelector::selectCheckMode,
+                      onlyBinarySelector::applyMachineCodeExemption,
+                      listener)
+                  .stream(),
+              knownResults.stream())
+          .map(result -> onlyBinarySelector.markIfPublished(result, plans, fetcher))
+          .toList();
+    }
+  }
+
+  /// Compares the published wheels that `asaman sync` downloaded with their sdists, as `asaman
+  /// verify --quick` does.
+  public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(SyncedWheelsToVerify wheels)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session =
+        buildService.openRebuildSession(
+            wheels.request(), wheels.input(), VerificationPythonFinder.Scope.TARGET, listener)) {
+      InstallableWheelFinder wheelFinder = createWheelFinder(session);
+      List<ReleaseVerificationPlan> plans =
+          ParallelTasks.mapIo(
+              wheels.publishedWheels(),
+              wheel -> new LockedWheelVerificationPlanner(wheel).createPlan(wheelFinder, false));
+      return createPipeline(session).runQuickChecksOnly(plans).stream()
+          .map(options.policy()::evaluate)
+          .toList();
+    }
+  }
+
+  private InstallableWheelFinder createWheelFinder(WheelBuildService.RebuildSession session) {
+    return new InstallableWheelFinder(
+        buildService.store(),
+        session.index(),
+        session.python(),
+        PublishedDistributionFetcher.WheelFilter.BEST,
+        true);
+  }
+
+  private static List<WheelWithoutBuildRecord> findWheelsWithoutBuildRecord(
+      VerifyTargets targets, Supplier<ExpectedBuildInputsFinder> expectedInputsFinder) {
+    Map<Path, Boolean> isWheelhouseByDirectory = new HashMap<>();
+    List<WheelWithoutBuildRecord> wheelsWithoutRecord = new ArrayList<>();
+    for (WheelToVerify target : targets.wheelsAndRecipes()) {
+      if (target instanceof WheelToVerify.OnDisk wheel
+          && isWheelhouseByDirectory.computeIfAbsent(
+              wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)
+          && !expectedInputsFinder.get().isEmpty()) {
+        wheelsWithoutRecord.add(
+            new WheelWithoutBuildRecord(
+                wheel, expectedInputsFinder.get().expectedInputs(wheel.name(), Optional.empty())));
+      }
+    }
+    return wheelsWithoutRecord;
+  }
+
+  private List<WheelVerificationResult> verifyWheelsWithBuildRecord(
+      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder expectedInputsFinder)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session =
+        openRebuildSession(
+            VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
+      return createPipeline(session)
+          .run(
+              wheels.stream()
+                  .map(wheel ->
+                      ReleaseVerificationPlan.forRebuildRequest(
+                          expectedInputsFinder.planRebuild(wheel)))
+                  .toList(),
+              _ -> CheckMode.REBUILD,
+              listener);
+    }
+  }
+
+  /// Checks that the files installed in a virtual environment match the wheels in the user's
+  /// wheelhouse.
+  public VerificationRunResult compareVenvWithWheelhouse(
+      VirtualEnvironment environment, AvailableWheelInventory wheelhouse)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      PublishedDistributionFetcher fetcher =
+          new PublishedDistributionFetcher(buildService.store(), session.index());
+      PythonInterpreter python =
+          PublishedWheelVerificationRunner.selectTargetInterpreter(session, List.of(environment));
+      return new VenvToWheelFolderComparer(
+              new VenvToPublishedWheelsComparer(
+                  environment,
+                  findBaseInterpreter(environment, session),
+                  fetcher,
+                  python,
+                  listener),
+              wheelhouse)
+          .run(options.policy());
+    }
+  }
+
+  /// Looks for the environment's base interpreter among the installed Pythons and those passed with
+  /// `--python`. The default interpreter is not trusted for this, because an activated environment
+  /// controls that default.
+  private VenvBaseInterpreter findBaseInterpreter(
+      VirtualEnvironment environment, WheelBuildService.RebuildSession session) {
+    Stream<PythonInterpreter> explicitInterpreters =
+        session.rebuilders().stream()
+            .map(PublishedWheelRebuilder::interpreter)
+            .filter(python ->
+                python.programRunner().isHost() && !options.buildRequest().pythons().isEmpty());
+    return new VenvBaseInterpreter(
+        environment,
+        Stream.concat(explicitInterpreters, buildService.installedPythons().stream()).toList());
+  }
+
+  /// Removes duplicate results for a wheel that several targets include. Different results for the
+  /// same wheel are all kept.
+  private static List<WheelVerificationResult> deduplicateResults(
+      List<WheelVerificationResult> results) {
+    Map<List<?>, WheelVerificationResult> uniqueResults = new LinkedHashMap<>();
+    for (WheelVerificationResult result : results) {
+      List<String> findingPaths =
+          result.wheelComparison().findings().stream().map(VerificationFinding::path).toList();
+      uniqueResults.putIfAbsent(
+          List.of(
+              result.artifact(),
+              result.matchLevel(),
+              result.summary(),
+              result.isAltered(),
+              result.repositoryCheck(),
+              result.votes().map(TrustedBuilderVotes::reachesQuorum),
+              findingPaths),
+          result);
+    }
+    return List.copyOf(uniqueResults.values());
+  }
+
+  /// Downloads one wheel from the package index and verifies it, regardless of which Python version
+  /// the wheel targets.
+  public WheelVerificationResult verifyPublishedWheel(
+      WheelName name, String sha256, boolean ignoreCachedResult) throws InterruptedException {
+
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      WheelVerificationPipeline pipeline = createPipeline(session);
+      Digest wheelDigest =
+          pipeline
+              .fetcher()
+              .download(new WheelToVerify.Published(name.fileName(), sha256, Optional.empty()));
+      ReleaseVerificationPlan plan =
+          ReleaseVerificationPlan.forWheel(
+              new WheelToVerify.OnDisk(buildService.store().verifiedPath(wheelDigest), name));
+      CheckMode checkMode =
+          name.tags().stream().noneMatch(WheelVerificationService::isBuildableOnThisMachine)
+              ? CheckMode.OTHER_SYSTEM
+              : ignoreCachedResult ? CheckMode.REBUILD_AGAIN : CheckMode.REBUILD;
+      WheelVerificationResult result =
+          pipeline.run(List.of(plan), _ -> checkMode, _ -> {}).getFirst();
+      if (checkMode != CheckMode.OTHER_SYSTEM) {
+        listener.onEvent(
+            VerificationProgressReporter.createFinishedEvent(
+                name.release(), result.wheelComparison().label()));
+      }
+      return result;
+    }
+  }
+
+  /// Compares one sdist with its Git repository. The verification policy must have repository
+  /// checks enabled.
+  public GitRepositoryCheckResult compareSdistWithRepository(Release release, String sha256)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session = openRebuildSession()) {
+      List<ReleaseVerificationPlan> plans =
+          List.of(ReleaseVerificationPlan.forSdistOnly(DependencyToVerify.of(release, sha256)));
+      return createPipeline(session)
+          .run(plans, _ -> CheckMode.REBUILD, _ -> {})
+          .getFirst()
+          .repositoryCheck()
+          .orElseThrow();
+    }
+  }
+
+  /// Opens a session that reads the input files and discovers the Python interpreters. The session
+  /// caches index pages until it is closed.
+  public WheelBuildService.RebuildSession openRebuildSession() throws InterruptedException {
+    return openRebuildSession(VerificationPythonFinder.Scope.ALL);
+  }
+
+  private WheelBuildService.RebuildSession openRebuildSession(
+      VerificationPythonFinder.Scope pythonScope) throws InterruptedException {
+    return buildService.openRebuildSession(
+        options.buildRequest(), resolveGroupsAndExtras(), pythonScope, listener);
+  }
+
+  private GroupAndExtraSelection resolveGroupsAndExtras() {
+    VerificationConfig settings = options.policy().config();
+    return options
+        .groupsAndExtras()
+        .withAll(
+            settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
+            settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
+  }
+
+  private WheelVerificationPipeline createPipeline(WheelBuildService.RebuildSession session) {
+    return createPipeline(session, new IdentityHashMap<>());
+  }
+
+  private WheelVerificationPipeline createPipeline(
+      WheelBuildService.RebuildSession session,
+      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+          builtWheelsByRequest) {
+    PublishedDistributionFetcher fetcher =
+        new PublishedDistributionFetcher(buildService.store(), session.index());
+    return new WheelVerificationPipeline(
+        fetcher,
+        new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
+        RebuildCheckResultProvider.create(
+            session, fetcher, options, createVoteCollector(session.index()), listener),
+        new WheelWithBuildRecordVerifier(
+            buildService,
+            session.index(),
+            createVoteCollector(session.index()),
+            options.rebuildPolicy(),
+            builtWheelsByRequest,
+            listener),
+        options.policy().requiresRepository()
+            ? Optional.of(new GitRepositoryCheckRunner(buildService, session, options, listener))
+            : Optional.empty(),
+        options,
+        WheelBuildService.deduplicateMessages(listener));
+  }
+
+  private Optional<TrustedBuilderVoteCollector> createVoteCollector(PackageIndexClient index) {
+    DiskCacheStore store = buildService.store();
+    return options
+        .trustedBuilders()
+        .map(trustedBuilders ->
+            new TrustedBuilderVoteCollector(
+                    trustedBuilders,
+                    options.policy().requiredLevel(),
+                    index,
+                    statement -> store.indexBySha256(store.put(statement)),
+                    listener)
+                .withCheckOptions(options.checksMachineCode(), options.policy().strictness()));
+  }
+
+  /// Returns true if the wheel tag is platform-independent, or targets glibc Linux on this
+  /// machine's CPU architecture.
+  private static boolean isBuildableOnThisMachine(WheelTag tag) {
+    String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
+    return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + architecture);
+  }
+}

@@ -1,0 +1,164 @@
+package org.asaman.proof.service.cache;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.compare.diff.JvmHeapTrimmer;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationCoverage;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Caches the list of installable wheels that the package index offers for each dependency.
+///
+/// An entry whose wheels are pinned by hash and have an sdist is revalidated daily, in case a file
+/// was removed. Any other entry expires after ten minutes, because a new upload could change the
+/// list.
+public final class InstallableWheelListCache {
+  /// How long to cache the wheel list of a dependency without pinned hashes or without an sdist.
+  /// Matches the HTTP cache lifetime of PyPI's project pages.
+  private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
+
+  private final DiskCacheStore store;
+  private final PackageIndexClient index;
+  private final InstallableWheelFinder wheelFinder;
+  private final String settingsCacheKey;
+
+  /// The releases for which an expired cache entry was used because the index was unreachable. Each
+  /// value is the entry's date, as an epoch day.
+  private final Map<String, Long> staleEpochDayByRelease = new ConcurrentSkipListMap<>();
+
+  /// The cached wheel list for one dependency.
+  ///
+  /// @param second when the index last confirmed the list, in Unix seconds
+  /// @param validators the conditional request headers, such as `If-None-Match`, for revalidating
+  ///   the index page
+  private record CacheEntry(
+      long second, Map<String, String> validators, InstallableWheelFinder.WheelSelection selected) {
+    long epochDay() {
+      return Duration.ofSeconds(second).toDays();
+    }
+  }
+
+  public InstallableWheelListCache(InstallableWheelFinder wheelFinder, String settingsCacheKey) {
+    this.store = wheelFinder.store();
+    this.index = wheelFinder.index();
+    this.wheelFinder = wheelFinder;
+    this.settingsCacheKey = settingsCacheKey;
+  }
+
+  public InstallableWheelFinder.WheelSelection selectWheels(DependencyToVerify dependency) {
+    ProjectName name = dependency.release().name();
+    Digest key =
+        Digest.ofLines(
+            "selection by rules " + FindingType.RULES_VERSION,
+            settingsCacheKey,
+            dependency.release() + " " + dependency.hashes() + dependency.files());
+    Optional<CacheEntry> cachedEntry =
+        store
+            .findValue(key)
+            .filter(bytes -> bytes.length > 0)
+            .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class));
+    boolean isPinnedByHash =
+        cachedEntry.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
+    if (cachedEntry
+        .filter(entry ->
+            isPinnedByHash
+                ? entry.epochDay() == currentEpochDay()
+                : isFresh(entry) && index.isRemote(name))
+        .isPresent()) {
+      return cachedEntry.get().selected();
+    }
+    try {
+      JvmHeapTrimmer.trim();
+      if (cachedEntry.isPresent() && index.isPageUnchanged(name, cachedEntry.get().validators())) {
+        return putEntry(key, cachedEntry.get().validators(), cachedEntry.get().selected());
+      }
+      InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
+      if (isPinned(dependency, selection) || (isComplete(selection) && index.isRemote(name))) {
+        return putEntry(key, index.conditionalHeaders(name), selection);
+      }
+      cachedEntry.ifPresent(_ -> invalidate(key));
+      return selection;
+    } catch (AsamanException e) {
+      if (!isPinnedByHash || !e.problem().isTransient()) {
+        cachedEntry.ifPresent(_ -> invalidate(key));
+        throw e;
+      }
+      staleEpochDayByRelease.put(dependency.release().displayName(), cachedEntry.get().epochDay());
+      return cachedEntry.get().selected();
+    }
+  }
+
+  private static boolean isFresh(CacheEntry entry) {
+    return Math.abs(Instant.now().getEpochSecond() - entry.second())
+        < UNPINNED_ENTRY_TTL.toSeconds();
+  }
+
+  private static boolean isComplete(InstallableWheelFinder.WheelSelection selection) {
+    return selection.missing().isEmpty()
+        && selection.leftOut().stream()
+            .noneMatch(skippedFile -> skippedFile.reason() == VerificationCoverage.SkipReason.HASH);
+  }
+
+  private static boolean isPinned(
+      DependencyToVerify dependency, InstallableWheelFinder.WheelSelection selection) {
+    return isComplete(selection)
+        && !selection.wheels().isEmpty()
+        && selection.wheels().stream()
+            .allMatch(wheel ->
+                wheel.source().isPresent()
+                    && dependency.hashes().contains(Hash.sha256(wheel.sha256())));
+  }
+
+  private InstallableWheelFinder.WheelSelection putEntry(
+      Digest key,
+      Map<String, String> conditionalHeaders,
+      InstallableWheelFinder.WheelSelection selection) {
+    store.putValue(
+        key,
+        JsonMapper.shared()
+            .writeValueAsBytes(
+                new CacheEntry(Instant.now().getEpochSecond(), conditionalHeaders, selection)));
+    return selection;
+  }
+
+  /// Clears a cache entry, so that a release removed from the index cannot pass from the cache
+  /// during a later outage.
+  private void invalidate(Digest key) {
+    store.putValue(key, new byte[0]);
+  }
+
+  /// Returns a warning if expired cache entries were used because the index was unreachable. The
+  /// warning gives the age of the oldest entry.
+  public Optional<ProgressEvent> createStaleCacheWarning() {
+    return staleEpochDayByRelease.values().stream()
+        .min(Comparator.naturalOrder())
+        .map(epochDay ->
+            new ProgressEvent.Warning(
+                "the index did not answer for %s, such as %s; using its answer of %s, which is %s old"
+                    .formatted(
+                        ProblemFormatter.pluralize(staleEpochDayByRelease.size(), "package"),
+                        staleEpochDayByRelease.keySet().iterator().next(),
+                        LocalDate.ofEpochDay(epochDay),
+                        ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day"))));
+  }
+
+  private static long currentEpochDay() {
+    return LocalDate.now(ZoneOffset.UTC).toEpochDay();
+  }
+}

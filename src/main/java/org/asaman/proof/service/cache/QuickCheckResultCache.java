@@ -1,0 +1,63 @@
+package org.asaman.proof.service.cache;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.json.VerificationFindingJson;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Caches the results of `--quick` comparisons between a wheel and its sdist. A result depends only
+/// on the two files and the version of asaman's comparison rules.
+public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) {
+  private record CacheEntry(
+      List<VerificationFindingJson> findings,
+      List<VerificationFindingJson> notes,
+      boolean machineCode,
+      boolean openPlan,
+      Optional<String> buildHook,
+      int files,
+      String origins) {
+    QuickCheckResult toResult() {
+      return new QuickCheckResult(
+          VerificationFindingJson.toFindings(List.of(findings, notes)),
+          new CompressedWheelMemberSourceList(origins, files),
+          machineCode,
+          openPlan,
+          buildHook);
+    }
+  }
+
+  public Optional<QuickCheckResult> find(WheelToVerify.Published wheel) {
+    return store
+        .findValue(cacheKey(wheel))
+        .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
+  }
+
+  /// Caches the result, and returns an equivalent copy that is compressed to use less memory.
+  public QuickCheckResult put(WheelToVerify.Published wheel, QuickCheckResult result) {
+    CacheEntry entry =
+        new CacheEntry(
+            VerificationFindingJson.fromFindings(result.findingsWithoutNotes()),
+            VerificationFindingJson.fromFindings(result.notes()),
+            result.hasMachineCode(),
+            result.hasDynamicFileList(),
+            result.buildHook(),
+            result.memberSources().size(),
+            CompressedWheelMemberSourceList.compress(result.memberSources()));
+    store.putValue(cacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
+    return entry.toResult();
+  }
+
+  private Digest cacheKey(WheelToVerify.Published wheel) {
+    return Digest.ofLines(
+        "contents by rules " + FindingType.RULES_VERSION,
+        asamanVersion,
+        wheel.filename(),
+        wheel.sha256(),
+        wheel.source().orElse(""));
+  }
+}

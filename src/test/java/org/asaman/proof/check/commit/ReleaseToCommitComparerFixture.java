@@ -1,0 +1,22 @@
+package org.asaman.proof.check.commit;
+
+import java.util.List;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+
+/// Calls [ReleaseToCommitComparer] with builds disabled, so that no package code runs.
+public final class ReleaseToCommitComparerFixture {
+  private ReleaseToCommitComparerFixture() {}
+
+  public static ReleaseToCommitComparer.ComparisonResult compare(
+      Release release,
+      ReleaseFilesWithGitBlobIds files,
+      GitCommitTree tree,
+      String projectDirectory)
+      throws InterruptedException {
+    return ReleaseToCommitComparer.compare(
+        release, files, tree, projectDirectory, List.of(), ProjectConfig.NONE);
+  }
+}

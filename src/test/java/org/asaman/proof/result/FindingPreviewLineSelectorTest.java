@@ -1,0 +1,79 @@
+package org.asaman.proof.result;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.proof.compare.diff.TextLineComparer;
+import org.junit.jupiter.api.Test;
+
+class FindingPreviewLineSelectorTest {
+  private static List<String> previewAddedFile(String path, String text) {
+    VerificationFinding finding =
+        VerificationFinding.of(FindingType.ADDED_FILE, path)
+            .withExcerpt(Optional.of(new FileTextExcerpt(text.lines().toList(), false)));
+    return FindingPreviewLineSelector.selectLines(finding, 2).stream()
+        .map(FindingPreviewLineSelector.Line::text)
+        .toList();
+  }
+
+  private static VerificationFinding createChangedFileFinding(String published, String source) {
+    return new VerificationFinding(
+        FindingType.CHANGED_FILE,
+        "a.py",
+        true,
+        true,
+        TextLineComparer.compareIgnoringLineEndings(
+            "a.py", published.getBytes(UTF_8), source.getBytes(UTF_8)));
+  }
+
+  @Test
+  void omitsHeaderCommentsAndImportsFromPreview() {
+    assertThat(
+            previewAddedFile(
+                "a.py",
+                "# Copyright\n\"\"\"About\nthis.\n\"\"\"\n\nimport os\n# why\nrun()\nmore()"))
+        .containsExactly("run()", "more()");
+    assertThat(previewAddedFile("a.js", "/*\n * Copyright\n */\n// more\nrun()"))
+        .containsExactly("run()");
+    assertThat(previewAddedFile("a.py", "# only this")).containsExactly("# only this");
+  }
+
+  @Test
+  void previewsCodeOnSameLineAsHeaderComment() {
+    assertThat(previewAddedFile("a.py", "'''About\n'''; run()\nmore()"))
+        .containsExactly("'''; run()", "more()");
+    assertThat(previewAddedFile("a.js", "/* a */ run() /* b */\nmore()"))
+        .containsExactly("/* a */ run() /* b */", "more()");
+  }
+
+  @Test
+  void previewsOldAndNewVersionOfChangedLine() {
+    assertThat(
+            FindingPreviewLineSelector.selectLines(
+                createChangedFileFinding("a\nCHECK = False\n", "a\nCHECK = True\n"), 3))
+        .containsExactly(
+            new FindingPreviewLineSelector.Line(false, "CHECK = True"),
+            new FindingPreviewLineSelector.Line(true, "CHECK = False"));
+  }
+
+  @Test
+  void describesRemovedOrMovedLineWhenNoLineWasAdded() {
+    assertThat(
+            ResultAndFindingFormatter.describeFinding(
+                createChangedFileFinding("a\n", "a\ncheck()\n")))
+        .isEqualTo("lacks a line that the source gives: check()");
+    assertThat(
+            ResultAndFindingFormatter.describeFinding(createChangedFileFinding("b\na\n", "a\nb\n")))
+        .isEqualTo("has a line in another place than the source: b");
+  }
+
+  @Test
+  void describesAddedBinaryWithoutMentioningRebuild() {
+    assertThat(
+            ResultAndFindingFormatter.describeFinding(
+                VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.so")))
+        .isEqualTo("is not in the source distribution");
+  }
+}

@@ -1,0 +1,31 @@
+package org.asaman.proof.result.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.asaman.proof.result.FindingCategory;
+import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.junit.jupiter.api.Test;
+
+class WheelVerificationResultJsonTest {
+  @Test
+  void preservesFindingMessageWhenReadingLegacyJson() {
+    WheelVerificationResult legacyResult =
+        WheelVerificationResultJson.deserialize(
+            """
+            {"name": "tool", "version": "1.0", "filename": "", "sha256": "", "result": "differs", "summary": "s",
+             "times-copied": false, "published": null, "recipe": null, "causes": ["version-file"], "detail": [],
+             "members": [{"member": "a.py", "concern": "less", "grave": false, "what": "as it was worded",
+                          "differences": [{"kind": "text", "place": "line 1", "hosted": "", "made": "x", "lines": ["+x"]}]}],
+             "backend": "", "tries": 0, "seconds": 0}
+            """);
+    VerificationFinding finding = legacyResult.wheelComparison().findings().getFirst();
+    assertThat(ResultAndFindingFormatter.describeFinding(finding)).isEqualTo("as it was worded");
+    assertThat(finding.category()).isEqualTo(FindingCategory.LESS);
+    assertThat(
+            WheelVerificationResultJson.deserialize(
+                WheelVerificationResultJson.serialize(legacyResult)))
+        .isEqualTo(legacyResult);
+  }
+}

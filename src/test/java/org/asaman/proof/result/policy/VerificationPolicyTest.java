@@ -1,0 +1,134 @@
+package org.asaman.proof.result.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.proof.result.CheckNotRunResult;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VerificationPolicyTest {
+  private static final DistributionFileId WHEEL =
+      new DistributionFileId("tool", "1.0", "tool-1.0-py3-none-any.whl", "a".repeat(64));
+
+  private static WheelVerificationResult createResult(WheelMatchLevel result) {
+    return WheelVerificationResult.of(WHEEL, WheelToSdistStageResult.of(result, ""));
+  }
+
+  private static VerificationPolicy createPolicyWithAllowEntry(
+      Path directory, String result, String sha256) throws IOException {
+    Files.writeString(
+        directory.resolve("asaman.toml"),
+        "[verify]\nallow = [{ package = 'tool==1.0', result = '%s', sha256 = '%s', reason = 'read' }]\n"
+            .formatted(result, sha256));
+    return VerificationPolicy.of(
+        Optional.empty(),
+        UnixFileOwnership.readConfigBeside(directory.resolve("requirements.txt")).verify());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "MATCH, MATCH, false",
+    "MATCH, REPACKED, true",
+    "REPACKED, COMPILED, true",
+    ", COMPILED, false",
+    ", DIFFERS, true",
+    ", UNKNOWN, true"
+  })
+  void failsWheelBelowRequiredMatchLevel(
+      VerificationResultLabel requiredLevel, WheelMatchLevel result, boolean expectFailure) {
+    assertThat(
+            VerificationPolicy.of(Optional.ofNullable(requiredLevel), VerificationConfig.NONE)
+                .evaluate(createResult(result))
+                .fails())
+        .isEqualTo(expectFailure);
+  }
+
+  @Test
+  void appliesAllowEntryOnlyToPublishedWheelWithMatchingHash(@TempDir Path directory)
+      throws IOException {
+    WheelVerificationResult differingWheel = createResult(WheelMatchLevel.DIFFERS);
+    VerificationPolicy policy = createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256());
+    assertThat(policy.evaluate(differingWheel).wheelDecision().status())
+        .isEqualTo(PolicyDecisionStatus.ALLOWED);
+    assertThat(
+            policy
+                .evaluate(
+                    differingWheel.withPublication(
+                        WheelPublicationInfo.INDEX_NOT_QUERIED.withStatus(
+                            WheelPublicationInfo.Status.ALTERED)))
+                .wheelDecision()
+                .status())
+        .isEqualTo(PolicyDecisionStatus.FAILS);
+    assertThat(
+            createPolicyWithAllowEntry(directory, "differs", "b".repeat(64))
+                .evaluate(differingWheel)
+                .wheelDecision()
+                .status())
+        .isEqualTo(PolicyDecisionStatus.FAILS);
+  }
+
+  @Test
+  void leavesSingleRebuildUnconfirmedWhenQuorumIsTwo() {
+    WheelVerificationResult locallyRebuiltWheel =
+        createResult(WheelMatchLevel.MATCH)
+            .withVotesIncludingLocal(
+                new TrustedBuilderVotes(2, WheelMatchLevel.COMPILED, List.of()));
+    assertThat(
+            VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE)
+                .evaluate(locallyRebuiltWheel)
+                .wheelDecision()
+                .status())
+        .isEqualTo(PolicyDecisionStatus.UNCONFIRMED);
+  }
+
+  @Test
+  void failsUncheckedReleaseUnlessReleaseHasNoWheel() {
+    VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
+    assertThat(MismatchOrFailureCause.values())
+        .filteredOn(cause ->
+            !policy
+                .evaluate(
+                    WheelVerificationResult.of(
+                        WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of())))
+                .fails())
+        .containsExactly(MismatchOrFailureCause.NO_WHEEL);
+  }
+
+  @Test
+  void doesNotOfferToAcceptWheelThatDiffersFromIndexCopy() {
+    VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
+    assertThat(
+            policy
+                .evaluate(createResult(WheelMatchLevel.DIFFERS))
+                .wheelDecision()
+                .violations()
+                .unacceptedViolations())
+        .hasSize(1);
+    assertThat(
+            policy
+                .evaluate(
+                    createResult(WheelMatchLevel.DIFFERS)
+                        .withPublicationStatus(WheelPublicationInfo.Status.ALTERED))
+                .wheelDecision()
+                .violations()
+                .unacceptedViolations())
+        .isEmpty();
+  }
+}
