@@ -1,0 +1,4 @@
+/// Starts the program, runs the chosen command, and turns errors into exit codes.
+///
+/// Start at [CommandLineRunner].
+package org.asaman.apps.cli;

@@ -1,0 +1,2 @@
+/// The user interfaces: the command line, the reports and the server.
+package org.asaman.apps;

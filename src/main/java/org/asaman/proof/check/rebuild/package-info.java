@@ -1,0 +1,5 @@
+/// Rebuilds a published wheel from its sdist, and searches for the build settings that reproduce
+/// it.
+///
+/// Start at [PublishedWheelRebuildVerifier].
+package org.asaman.proof.check.rebuild;

@@ -1,0 +1,4 @@
+/// Writes signed attestations and SBOMs, and checks the attestations of trusted builders.
+///
+/// Start at [AttestationFolder].
+package org.asaman.proof.evidence;

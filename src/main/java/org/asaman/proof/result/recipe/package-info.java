@@ -1,0 +1,5 @@
+/// Records the tools and settings that reproduce a published wheel, so that others can repeat the
+/// rebuild.
+///
+/// Start at [RebuildRecipe].
+package org.asaman.proof.result.recipe;
