@@ -16,11 +16,14 @@ from typing import IO, Callable, Iterator, cast
 import downloads
 from asaman import java, launcher
 from asaman.launcher import CannotStart
+from asaman.messages import Hint
 
 ROOT = Path(__file__).resolve().parents[2]
 CLASS_LIST = "org.asaman.apps.cli.JvmClassArchiveListGenerator"
 QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
+INDEX_HINT = Hint("check your network connection and pip's index settings")
+MAVEN_HINT = Hint("if a download failed, check your network, `HTTPS_PROXY` and `ASAMAN_MAVEN_MIRROR`")
 JDK_INSTALLERS = {
     "apt": f"apt install openjdk-{java.OLDEST}-jdk-headless",
     "dnf": f"dnf install java-{java.OLDEST}-openjdk-devel",
@@ -41,7 +44,11 @@ def check_libraries(root: Path, folder: Path) -> None:
     got = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in folder.iterdir()}
     if got != wanted:
         names = ", ".join(sorted({name for _, name in got ^ wanted}))
-        raise CannotStart(f"Maven's libraries differ from tools/libraries.sha256: {names}; remove them from ~/.m2 and try again")
+        raise CannotStart(
+            "the Java libraries that Maven downloaded differ from tools/libraries.sha256",
+            Hint("remove these files from ~/.m2 and try again"),
+            detail=names,
+        )
 
 
 def arrange(jar: Path, libraries: Path, app: Path) -> None:
@@ -67,7 +74,7 @@ def zstd_reader(work: Path) -> Callable[[IO[bytes]], IO[bytes]]:
     ended = install_pinned("zstd.txt", work / "zstd")
     if ended.returncode != 0:
         cause = ended.stdout.decode(errors="replace").strip().rpartition("\n")[2]
-        raise CannotStart(f"cannot install zstandard, which unpacks the JDK: {cause}")
+        raise CannotStart("failed to install zstandard, which is needed to unpack the JDK", INDEX_HINT, cause=cause)
     sys.path.append(str(work / "zstd"))
     return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module("zstandard").open)
 
@@ -75,7 +82,11 @@ def zstd_reader(work: Path) -> Callable[[IO[bytes]], IO[bytes]]:
 def download_folder() -> Path:
     for folder in java.download_folders():
         return Path(folder)
-    raise CannotStart("other users can write to asaman-tools in your cache folder; remove it, or set XDG_CACHE_HOME")
+    raise CannotStart(
+        "cannot safely download the tools that build asaman",
+        Hint("remove asaman-tools, or set `XDG_CACHE_HOME` to a directory that you own"),
+        cause="other users can write to asaman-tools in your cache directory",
+    )
 
 
 @contextlib.contextmanager
@@ -86,7 +97,11 @@ def staging(name: str) -> Iterator[Path]:
         cache.mkdir(mode=0o755, parents=True, exist_ok=True)
         work = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
     except OSError as error:
-        raise CannotStart(f"cannot download {name} into {cache} ({error.strerror}); set XDG_CACHE_HOME to a folder of yours") from None
+        raise CannotStart(
+            f"cannot download {name} into {cache}",
+            Hint("set `XDG_CACHE_HOME` to a writable directory"),
+            cause=error.strerror or str(error),
+        ) from None
     with work:
         yield Path(work.name)
         try:
@@ -107,11 +122,16 @@ class BuildTools:
             return home
         pins = downloads.JDKS.get(downloads.system())
         if not pins:
-            advice = next((f"try `{line}`" for tool, line in JDK_INSTALLERS.items() if shutil.which(tool)), "install one")
-            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and has no download for this system; {advice}, or set JAVA_HOME")
+            hints = (Hint("to install one, run as root", line) for tool, line in JDK_INSTALLERS.items() if shutil.which(tool))
+            raise CannotStart(
+                f"building asaman from source needs a JDK {java.OLDEST} or later",
+                next(hints, Hint(f"install a JDK {java.OLDEST}")),
+                Hint("or set `JAVA_HOME` to an existing JDK"),
+                cause="none was found, and asaman has no download for this system",
+            )
         zipped = pins[0].source == downloads.AZUL
         name = ("openjdk-" if zipped else "") + Path(pins[0].path).stem
-        self.say(f"found no JDK {java.OLDEST} or later; putting one into {download_folder()} (over 100 MB to download)")
+        self.say(f"found no JDK {java.OLDEST} or later, downloading one into {download_folder()} (over 100 MB)")
         with staging(name) as work:
             for file in [downloads.download(pin, work, self.say) for pin in pins]:
                 if zipped:
@@ -120,7 +140,7 @@ class BuildTools:
                     downloads.unpack_conda(file, work / name, zstd_reader(work))
         home = java.find("javac")
         if not home:
-            raise CannotStart(f"{Path(download_folder(), name)} is damaged; remove it and try again")
+            raise CannotStart(f"the JDK in {Path(download_folder(), name)} is damaged", Hint("remove that directory and try again"))
         return home
 
     def maven(self) -> str:
@@ -131,7 +151,7 @@ class BuildTools:
         name = Path(downloads.MAVEN.path).name.partition("-bin")[0]
         scripts = [Path(folder, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for folder in java.download_folders()]
         if not any(map(os.path.isfile, scripts)):
-            self.say(f"found no Maven; putting one into {download_folder()} (9 MB to download)")
+            self.say(f"found no Maven, downloading it into {download_folder()} (9 MB)")
             with staging(name) as work, downloads.download(downloads.MAVEN, work, self.say).open("rb") as packed:
                 downloads.unpack_tar(packed, work)
         return str(next(filter(os.path.isfile, scripts), scripts[0]))

@@ -14,11 +14,13 @@ CURRENT = os.path.join(TOOLS, "current")
 INPUTS = ("src/main", "pom.xml", ".mvn", "tools")
 
 if sys.version_info < (3, 8):  # so older ones must be able to read this file
-    print(f"asaman: needs Python 3.8 or later, and {sys.executable} is older", file=sys.stderr)
+    print(f"error: asaman needs Python 3.8 or later, but {sys.executable} is older", file=sys.stderr)
+    print("hint: put a newer `python3` first on PATH", file=sys.stderr)
     sys.exit(2)
 sys.path.insert(0, HERE)
 
 from asaman import java, launcher  # noqa: E402
+from asaman.messages import Hint  # noqa: E402
 
 
 def installed() -> "tuple[str, str, str] | None":
@@ -60,11 +62,11 @@ def main(program: str, *arguments: str) -> None:
             first_start.set_up(ROOT, program)
             parts = installed()
         if not parts:
-            raise launcher.CannotStart(f"{TOOLS} is incomplete; remove it and start again")
+            raise launcher.CannotStart(f"the build of asaman in {TOOLS} is incomplete", Hint("remove that directory and try again"))
         app, uv, home = parts
         home = home if java.fits(home) else java.find() or ""
         if not home:
-            raise launcher.CannotStart(f"found no Java {java.OLDEST} or later; install one or set JAVA_HOME")
+            raise launcher.CannotStart(launcher.NO_JAVA, launcher.INSTALL_JAVA_HINT)
         launcher.become(launcher.prepare(program, list(arguments), home, app, uv))
 
 

@@ -19,6 +19,7 @@ from typing import IO, Callable, NamedTuple
 from xml.sax.saxutils import escape
 
 from asaman.launcher import CannotStart
+from asaman.messages import Hint
 
 
 class Source(NamedTuple):
@@ -81,7 +82,11 @@ def trust() -> ssl.SSLContext:
             for file in filter(Path.is_file, Path(path).glob("*.[0-9]")) if os.path.isdir(path) else [path]:
                 context.load_verify_locations(file)
         except OSError as error:
-            raise CannotStart(f"cannot read the certificates in {path}: {error.strerror}") from None
+            raise CannotStart(
+                f"cannot read the certificates in {path}",
+                Hint("check " + ", ".join(f"`{name}`" for name in CERTIFICATE_VARIABLES)),
+                cause=error.strerror or str(error),
+            ) from None
     return context
 
 
@@ -129,12 +134,23 @@ def download(pin: Pin, folder: Path, say: Callable[[str], None]) -> Path:
                 summed.update(chunk)
                 output.write(chunk)
     except (ValueError, http.client.InvalidURL):
-        raise CannotStart(f"{variable} or your proxy has no valid address; a mirror's address must hold no password") from None
+        raise CannotStart(
+            f"invalid URL in `{variable}` or in your proxy settings",
+            Hint("correct the URL, and remove any password from the mirror's URL"),
+        ) from None
     except (OSError, http.client.HTTPException) as error:
-        cause = getattr(error, "reason", error)
-        raise CannotStart(f"cannot download {file.name} from {origin} ({cause}); check HTTPS_PROXY, SSL_CERT_FILE and {variable}") from None
+        raise CannotStart(
+            f"cannot download {file.name} from {origin}",
+            Hint(f"check your network, `HTTPS_PROXY`, `SSL_CERT_FILE` and `{variable}`"),
+            cause=str(getattr(error, "reason", error)),
+        ) from None
     if summed.hexdigest() != pin.sha256:
-        raise CannotStart(f"{file.name} from {origin} has the SHA-256 {summed.hexdigest()}, not {pin.sha256}; check your proxy or mirror")
+        raise CannotStart(
+            f"hash mismatch for {file.name} from {origin}",
+            Hint("check whether your proxy or mirror changes downloads"),
+            cause=f"it has the SHA-256 {summed.hexdigest()}",
+            detail=f"expected: {pin.sha256}",
+        )
     return file
 
 

@@ -19,6 +19,7 @@ from pathlib import Path
 import build_tools
 from asaman import java, launcher
 from asaman.launcher import CannotStart
+from asaman.messages import Hint
 
 
 def digest(folder: Path, pattern: str) -> str:
@@ -28,12 +29,10 @@ def digest(folder: Path, pattern: str) -> str:
     return summed.hexdigest()[:16]
 
 
-def failure(log: Path, message: str) -> CannotStart:
-    """Prints the last lines of the log, without colours and Maven's general advice."""
+def failure(log: Path, summary: str, hint: Hint) -> CannotStart:
+    """Returns an error that quotes the last lines of the log, without colours and Maven's general advice."""
     text = re.sub(r"\x1b\[[0-9;]*m", "", log.read_text(errors="replace")).partition("[ERROR] -> ")[0]
-    for line in text.splitlines()[-20:]:
-        print("  | " + line, file=sys.stderr)
-    return CannotStart(f"{message}; the whole log: {log}")
+    return CannotStart(summary, hint, output="\n".join(text.splitlines()[-20:]), detail=f"log: {log}")
 
 
 class Setup:
@@ -83,21 +82,21 @@ class Setup:
     def build(self, home: str, app: Path) -> None:
         source, log = self.work / "source", self.tools / "build.log"
         self.build_tools.maven()
-        self.say("building the program, once; this takes about a minute")
+        self.say("building the program for its first run (about a minute)")
         with log.open("wb") as output:
             if self.build_tools.run_maven(home, source, [*build_tools.QUIETLY, "package"], output) != 0:
-                raise failure(log, "the program could not be built")
+                raise failure(log, "failed to build asaman from source", build_tools.MAVEN_HINT)
         build_tools.check_libraries(self.root, source / "target/lib")
         build_tools.arrange(source / "target/asaman.jar", source / "target/lib", self.work / "app")
         (self.work / "app").rename(app)
 
     def fetch_uv(self, uv: Path) -> None:
-        self.say("fetching uv, once")
+        self.say("downloading uv for the first run")
         log = self.tools / "uv.log"
         ended = build_tools.install_pinned("requirements.txt", self.work / "uv")
         log.write_bytes(ended.stdout)
         if ended.returncode != 0:
-            raise failure(log, "uv could not be fetched")
+            raise failure(log, "failed to download uv, which asaman needs", build_tools.INDEX_HINT)
         (self.work / "uv/bin").rename(uv)
 
     def archive_classes(self, home: str, app: Path, uv: Path) -> None:
@@ -127,10 +126,13 @@ def set_up(root: str, program: str) -> None:
     setup = Setup(Path(root), program)
     if not os.access(root, os.W_OK) or (setup.tools.is_dir() and not os.access(setup.tools, os.W_OK)):
         if not os.access(setup.tools / setup.previous()[0] / "asaman.jar", os.R_OK):
-            raise CannotStart(f"is not built yet and cannot write to {root}; start it once as a user who can")
+            raise CannotStart(
+                "cannot build asaman for its first run",
+                Hint(f"run `{program}` once as a user who can write to that directory"),
+                cause=f"you cannot write to {root}",
+            )
         return
-    if os.pathsep in root:
-        raise CannotStart(f"cannot run in a folder with a colon in its path: {root}")
+    launcher.require_no_path_separator(root)
     umask = os.umask(0o022)
     stops = [number for number in (signal.SIGHUP, signal.SIGTERM) if signal.getsignal(number) == signal.SIG_DFL]
     for number in stops:
@@ -141,7 +143,7 @@ def set_up(root: str, program: str) -> None:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            setup.say("waiting for another first start")
+            setup.say("waiting for another process to finish building asaman")
             fcntl.flock(lock, fcntl.LOCK_EX)
         shutil.rmtree(setup.work, ignore_errors=True)
         setup.work.mkdir()

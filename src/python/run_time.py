@@ -27,6 +27,7 @@ import wheel_parts
 from asaman.java import OLDEST as OLDEST_JDK
 from asaman.java import tool
 from asaman.launcher import MODULE, CannotStart, jvm
+from asaman.messages import Hint, Message
 from build_tools import CLASS_LIST
 
 OPENJDK_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0"
@@ -132,14 +133,15 @@ class RunTime(BuildHookInterface):
 
     def initialize(self, version, build_data):
         if version == "editable":
-            raise SystemExit("asaman's own wheel has no editable form; use ./asaman of the checkout")
+            hint = Hint("run `./asaman` in the checkout, or install without `--editable`")
+            raise SystemExit(Message("asaman does not support editable installs of itself", hint).format())
         try:
             if os.environ.get("ASAMAN_BUILT_PROGRAM"):  # ./package has the jars already
                 self.add_jars(Path(os.environ["ASAMAN_BUILT_PROGRAM"]), build_data)
             else:
                 self.build(build_data)
         except CannotStart as error:
-            raise SystemExit("asaman: %s" % error)
+            raise SystemExit(str(error))
 
     def add_jars(self, app, build_data):
         for jar in sorted(app.rglob("*.jar")):

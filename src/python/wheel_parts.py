@@ -14,6 +14,7 @@ from pathlib import Path
 import build_tools
 from asaman import java, launcher
 from asaman.launcher import CannotStart
+from asaman.messages import Hint
 
 GOALS = [
     "generate-sources",
@@ -44,11 +45,16 @@ def collect(root: Path, folder: Path) -> None:
     made, parts = folder / "source/target", folder / "java"
     build_tools.copy_source(root, made.parent)
     if TOOLS.run_maven(TOOLS.jdk(), made.parent, build_tools.QUIETLY + GOALS, sys.stderr.fileno()) != 0:
-        raise CannotStart("Maven failed (see above); check that it can reach its repository")
+        raise CannotStart("failed to build asaman from source", build_tools.MAVEN_HINT, cause="Maven failed (see its output above)")
     build_tools.check_libraries(root, made / "lib")
     picocli = sorted((made / "picocli/picocli").rglob("*.java"), key=Path.as_posix)
     if (found := hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in picocli)).hexdigest()) != PICOCLI:
-        raise CannotStart(f"the sources of picocli have the SHA-256 {found}, not {PICOCLI}; remove them from ~/.m2 and try again")
+        raise CannotStart(
+            "hash mismatch for the sources of picocli, a Java library that asaman uses",
+            Hint("remove ~/.m2/repository/info/picocli and try again"),
+            cause=f"their SHA-256 is {found}",
+            detail=f"expected: {PICOCLI}",
+        )
     next(made.glob("lib/picocli-*.jar")).unlink()
     (parts / "sources").mkdir(parents=True)
     (made / "lib").rename(parts / "lib")
@@ -71,8 +77,12 @@ def run(*command: object) -> None:
     """Runs a tool of the JDK. jlink reports its errors on standard output."""
     ended = subprocess.run(list(map(str, command)), env=launcher.environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if ended.returncode != 0:
-        print(ended.stdout.decode(errors="replace"), file=sys.stderr)
-        raise CannotStart(f"{command[0]} failed (see above)")
+        raise CannotStart(
+            "failed to build asaman from source",
+            Hint(f"to try another JDK {java.OLDEST}, set `JAVA_HOME`"),
+            cause=f"{command[0]} failed with exit code {ended.returncode}",
+            output=ended.stdout.decode(errors="replace"),
+        )
 
 
 def javac(home: str, classes: Path, *arguments: object) -> None:

@@ -26,7 +26,8 @@ import sys
 import tempfile
 import time
 
-from asaman.launcher import CannotStart, NoJava, command
+from asaman.launcher import CannotStart, NoJava, command, unexpected_error
+from asaman.messages import Hint, Message
 
 try:
     import tomllib
@@ -34,6 +35,8 @@ except ImportError:  # before Python 3.11
     import tomli as tomllib
 
 EPOCH = "1309379017"
+
+BACKEND_HINT = Hint("set your project's build backend in pyproject.toml, for example", "[tool.asaman]", 'backend = "hatchling.build"')
 
 FIXED = {
     "TZ": "UTC",
@@ -46,6 +49,10 @@ FIXED = {
 }
 
 
+def _error(summary, *hints, cause=""):
+    return SystemExit(Message(summary, *hints, cause=cause).format())
+
+
 def _pyproject():
     with open("pyproject.toml", "rb") as file:
         return tomllib.load(file)
@@ -56,7 +63,7 @@ def _backend():
     settings = _pyproject().get("tool", {}).get("asaman", {})
     name = settings.get("backend")
     if not isinstance(name, str) or name.partition(":")[0] == __name__:
-        raise SystemExit('asaman: pyproject.toml: [tool.asaman] needs the real backend, such as backend = "hatchling.build"')
+        raise _error("pyproject.toml: `asaman.backend` needs another build backend to wrap", BACKEND_HINT)
     for path in reversed(settings.get("backend-path", [])):
         if os.path.abspath(path) not in sys.path:
             sys.path.insert(0, os.path.abspath(path))
@@ -69,9 +76,12 @@ def _backend():
     except ModuleNotFoundError as missing:
         if not missing.name or not (module + ".").startswith(missing.name + "."):
             raise
-        raise SystemExit("asaman: the backend %s is not there; add what holds it to [build-system] requires" % name)
+        raise _error(
+            f"the build backend '{name}' is not installed",
+            Hint("add the package that provides it to `build-system.requires` in pyproject.toml"),
+        )
     except AttributeError:
-        raise SystemExit("asaman: pyproject.toml: [tool.asaman] backend: %s is no build backend" % name)
+        raise _error(f"pyproject.toml: '{name}' in `tool.asaman.backend` is not a build backend", BACKEND_HINT)
     return backend
 
 
@@ -98,12 +108,15 @@ def _canonical(folder, name):
     try:
         line, environment = command("canonicalise", "--quiet", os.path.join(os.path.abspath(folder), name))
     except NoJava as missing:
-        print("asaman: %s is as its backend wrote it: %s" % (name, missing), file=sys.stderr)
+        warning = Message(f"asaman did not normalize {name}, so it may not be reproducible", *missing.message.hints, cause=missing.message.summary)
+        print(warning.format("warning"), file=sys.stderr)
         return name
-    except (CannotStart, OSError) as error:
-        raise SystemExit("asaman: %s" % error)
+    except CannotStart as error:
+        raise SystemExit(str(error))
+    except OSError as error:
+        raise SystemExit(str(unexpected_error("asaman", error)))
     if subprocess.run(line, env=environment).returncode != 0:
-        raise SystemExit("asaman: %s could not be written canonically" % name)
+        raise _error(f"asaman failed to normalize {name}", Hint("fix the error above, then build again"))
     return name
 
 

@@ -10,7 +10,8 @@ try:
     foreign = {os.path.abspath(folder) for folder in named} - needed
     sys.path[:] = [folder for folder in sys.path if os.path.abspath(folder) not in foreign]
 except FileNotFoundError:
-    print("asaman: the current folder does not exist; change to another", file=sys.stderr)
+    # The import path is not safe yet, so asaman.messages cannot be used.
+    print("error: the current directory does not exist\nhint: change to another directory", file=sys.stderr)
     sys.exit(2)
 
 from asaman import launcher  # noqa: E402
