@@ -145,7 +145,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
             + requiredVersion
             + " or newer"
             + installedVersion.map(version -> ", but " + version + " is installed").orElse(""),
-        distro.rustUpgradeHint(requiredVersion));
+        distro.rustUpgradeHints(requiredVersion));
   }
 
   private static Stream<String> findCaptures(List<String> log, Pattern pattern) {

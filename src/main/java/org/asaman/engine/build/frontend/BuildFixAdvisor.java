@@ -78,7 +78,7 @@ record BuildFixAdvisor(
   BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
     String message = "it needs " + kind.describe(name);
     if (!distro.equals(DistroPackageLookup.CONDA_FORGE)) {
-      return BuildFailureHint.of(message, distro.installHint(kind, name));
+      return BuildFailureHint.of(message, distro.installHints(kind, name));
     }
     Optional<String> condaPackage =
         DistroPackageLookup.findCondaPackage(kind, name)

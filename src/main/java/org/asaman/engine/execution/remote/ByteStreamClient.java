@@ -51,7 +51,7 @@ record ByteStreamClient(
         if (e.getStatus().getCode() == Status.Code.ALREADY_EXISTS) {
           return;
         }
-        connection.retrier.backOffOrThrow("the content that a build needs", e, ++failures);
+        connection.retrier.backOffOrThrow("upload the build's input files", e, ++failures);
       } catch (IOException e) {
         throw ContentAddressableStorageClient.cacheReadError(e);
       }
@@ -72,7 +72,8 @@ record ByteStreamClient(
       long size = blob.digest().size();
       if (!compressed && call.committedSize != size && call.committedSize != -1) {
         throw GrpcRetrier.statusException(
-            Status.DATA_LOSS, "it kept " + call.committedSize + " of " + size + " bytes");
+            Status.DATA_LOSS,
+            "the server stored only " + call.committedSize + " of " + size + " bytes");
       }
     } finally {
       call.cancel();
@@ -106,7 +107,7 @@ record ByteStreamClient(
           compressed = false;
           if (code != Status.Code.DEADLINE_EXCEEDED
               || Files.size(file) - offset < MIN_PROGRESS_BYTES) {
-            connection.retrier.backOffOrThrow("content", e, ++failures);
+            connection.retrier.backOffOrThrow("download a file", e, ++failures);
           }
         }
       }
@@ -129,7 +130,7 @@ record ByteStreamClient(
       for (long remaining = digest.size() + 1 - offset; remaining > 0; ) {
         int count = read(in, buffer, (int) Math.min(buffer.length, remaining));
         if (count < 0 && remaining > 1) {
-          throw GrpcRetrier.statusException(Status.DATA_LOSS, "a stream of it ended too early");
+          throw GrpcRetrier.statusException(Status.DATA_LOSS, "the download ended too early");
         }
         if (count < 0) {
           return;
@@ -144,7 +145,7 @@ record ByteStreamClient(
     try {
       return in.read(buffer, 0, maxBytes);
     } catch (IOException | MalformedInputException _) {
-      throw GrpcRetrier.statusException(Status.DATA_LOSS, "it sends what is not zstd");
+      throw GrpcRetrier.statusException(Status.DATA_LOSS, "the server sent invalid zstd data");
     }
   }
 
@@ -153,7 +154,7 @@ record ByteStreamClient(
   byte[] readTail(Digest digest, int maxBytes) throws InterruptedException {
     long offset = Math.max(0, digest.size() - maxBytes);
     return connection.retrier.execute(
-        "a log",
+        "download the build log",
         () -> {
           try (ReadCall call =
               new ReadCall(connection, resourcePrefix() + "blobs/" + digest, offset, maxBytes)) {

@@ -32,6 +32,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// A client for a server's content-addressable storage (CAS). Transfers small blobs in batches and
 /// streams large ones.
@@ -68,7 +69,7 @@ record ContentAddressableStorageClient(
               .build();
       Reapi.FindMissingBlobsResponse response =
           connection.retrier.execute(
-              "what content it has",
+              "check which files the server has",
               () -> stub(request.getSerializedSize()).findMissingBlobs(request));
       missingDigests.addAll(response.getMissingBlobDigestsList());
     }
@@ -82,8 +83,11 @@ record ContentAddressableStorageClient(
       long size = blob.digest().size();
       if (capabilities.maxBlobBytes() > 0 && size > capabilities.maxBlobBytes()) {
         throw connection.retrier.serverError(
-            "takes no content of " + size + " bytes, only up to " + capabilities.maxBlobBytes(),
-            Hint.of("ask who runs it"));
+            Message.of("a build input is too large for the server")
+                .withCause(
+                    "the file has %d bytes, and the limit is %d"
+                        .formatted(size, capabilities.maxBlobBytes()))
+                .withHints(Hint.of("ask the server's administrator to raise the limit")));
       }
     }
     transferAll(blobs, UploadableBlob::digest, byteStreamClient()::upload, this::uploadBatch);
@@ -100,7 +104,7 @@ record ContentAddressableStorageClient(
     long totalBytes = blobs.stream().mapToLong(blob -> blob.digest().size()).sum();
     var _ =
         connection.retrier.execute(
-            "the content that a build needs",
+            "upload the build's input files",
             () -> {
               var response = stub(totalBytes).batchUpdateBlobs(request.build());
               response.getResponsesList().forEach(entry -> requireOk(entry.getStatus()));
@@ -159,7 +163,7 @@ record ContentAddressableStorageClient(
     long totalBytes = digests.stream().mapToLong(Digest::size).sum();
     var _ =
         connection.retrier.execute(
-            "content",
+            "download files",
             () -> {
               var response = stub(totalBytes).batchReadBlobs(request.build());
               response.getResponsesList().forEach(entry -> verifyAndStore(entry, pendingDigests));
@@ -201,7 +205,7 @@ record ContentAddressableStorageClient(
   /// Returns a retryable error for a download that does not match its digest.
   static StatusRuntimeException digestMismatch(Digest digest) {
     return GrpcRetrier.statusException(
-        Status.DATA_LOSS, "it sends other bytes than those of " + digest.hash());
+        Status.DATA_LOSS, "hash mismatch for sha256:" + digest.hash());
   }
 
   private interface Transfer<T> {
@@ -271,6 +275,6 @@ record ContentAddressableStorageClient(
 
   static AsamanException cacheReadError(IOException e) {
     return AsamanException.badFile(
-        "the cache", "cannot be read", e, Hint.of("run the command again"));
+        "the cache", "failed to read a file for upload", e, Hint.of("run the command again"));
   }
 }

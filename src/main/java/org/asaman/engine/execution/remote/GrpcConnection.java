@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -78,8 +79,11 @@ final class GrpcConnection implements AutoCloseable {
       throw new AsamanException(
           new Problem.RemoteFailed(
               options.toString(),
-              "its certificates cannot be used (" + reason.lines().findFirst().orElse("") + ")",
-              Hint.of("name PEM files with --remote-ca, --remote-cert and --remote-key")),
+              Message.of("failed to load the TLS certificates")
+                  .withCause(reason.lines().findFirst().orElse(""))
+                  .withHints(
+                      Hint.of(
+                          "pass PEM files to `--remote-ca`, `--remote-cert` and `--remote-key`"))),
           e);
     }
   }

@@ -12,15 +12,19 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
-/// Retries gRPC calls after transient errors. Turns permanent failures into one-line error
-/// messages.
+/// Retries gRPC calls after transient errors. Turns permanent failures into errors for the user.
 final class GrpcRetrier {
   /// Timeouts get fewer attempts than other errors, because each takes a minute or more.
   private static final int MAX_ATTEMPTS_ON_TIMEOUT = 2;
 
   private static final int MAX_MESSAGE_LENGTH = 200;
+
+  private static final Hint RETRY_HINT = Hint.of("try again later");
+  private static final Hint REPORT_HINT =
+      Hint.of("if the error persists, report it to the server's administrator");
 
   /// Secrets shorter than this are not redacted from error messages, because they would match
   /// ordinary words.
@@ -57,7 +61,7 @@ final class GrpcRetrier {
 
   /// Runs a gRPC call, and retries it after transient errors.
   ///
-  /// @param callDescription what the call requests, such as "a log"; used in error messages
+  /// @param callDescription the words that follow "failed to" in an error, such as "run the build"
   <T> T execute(String callDescription, ValueOrProblem.Step<T> call) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
@@ -129,58 +133,60 @@ final class GrpcRetrier {
     return false;
   }
 
-  /// Converts a permanent gRPC failure into a one-line error for the user.
+  /// Converts a permanent gRPC failure into an error for the user.
   AsamanException toUserError(String callDescription, StatusRuntimeException e) {
     Status status = e.getStatus();
     String serverMessage = extractMessage(status);
-    String reason = serverMessage.isEmpty() ? "" : " (" + serverMessage + ")";
-    return switch (status.getCode()) {
-      case UNAVAILABLE ->
-          isTlsError(e)
-              ? serverError(
-                  "no trusted connection" + reason,
-                  e,
-                  Hint.of(
-                      "name the authority of its certificate with --remote-ca, and your own with"
-                          + " --remote-cert and --remote-key if it asks for one"))
-              : serverError(
-                  "does not answer" + reason,
-                  e,
-                  Hint.of("is it running, and is grpc or grpcs right?"));
-      case DEADLINE_EXCEEDED ->
-          serverError(
-              "gave no answer in time when asked for " + callDescription,
-              e,
-              Hint.of("run the command again"));
-      case UNAUTHENTICATED ->
-          serverError(
-              "does not accept the credentials" + reason,
-              e,
-              Hint.of("renew them: --remote-header, or --remote-cert and --remote-key"));
-      case PERMISSION_DENIED ->
-          serverError(
-              "does not allow this: " + callDescription + reason, e, Hint.of("ask who runs it"));
-      case RESOURCE_EXHAUSTED ->
-          serverError(
-              "has no room for more: " + callDescription + reason,
-              e,
-              Hint.of("try later, or ask who runs it"));
-      case UNIMPLEMENTED ->
-          serverError(
-              "does not offer " + callDescription + reason, e, Hint.of("name another server"));
-      case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
-          serverError(
-              "failed when asked for " + callDescription + reason, e, Hint.of("ask who runs it"));
-      default -> serverError("refuses " + callDescription + reason, e);
-    };
+    Message failure = Message.of("failed to " + callDescription);
+    Message message =
+        switch (status.getCode()) {
+          case UNAVAILABLE ->
+              isTlsError(e)
+                  ? Message.of(
+                      "failed to establish a trusted TLS connection",
+                      Hint.of("pass the server's CA certificate with `--remote-ca`"),
+                      Hint.of("for mutual TLS, also pass `--remote-cert` and `--remote-key`"))
+                  : Message.of(
+                      "the server does not answer",
+                      Hint.of("check that the server is running"),
+                      Hint.of(
+                          "check the URL's scheme: `grpcs://` uses TLS, and `grpc://` does not"));
+          case DEADLINE_EXCEEDED ->
+              failure.withCause("the request timed out").withHints(RETRY_HINT);
+          case UNAUTHENTICATED ->
+              Message.of(
+                  "the server does not accept the credentials",
+                  Hint.of("pass a valid token with `--remote-header`"),
+                  Hint.of("for mutual TLS, check `--remote-cert` and `--remote-key`"));
+          case PERMISSION_DENIED ->
+              failure
+                  .withCause("permission denied")
+                  .withHints(Hint.of("ask the server's administrator for access"));
+          case RESOURCE_EXHAUSTED ->
+              failure
+                  .withCause("the server is out of capacity, or a quota is used up")
+                  .withHints(RETRY_HINT, REPORT_HINT);
+          case UNIMPLEMENTED ->
+              failure
+                  .withCause("the server does not support this request")
+                  .withHints(Hint.of("use a server that implements the Remote Execution API"));
+          case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
+              failure.withHints(RETRY_HINT, REPORT_HINT);
+          default -> failure.withCause("the server rejected the request").withHints(REPORT_HINT);
+        };
+    // For a timeout, gRPC's description holds only internal timings.
+    if (!serverMessage.isEmpty() && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+      message = message.withCause(serverMessage);
+    }
+    return new AsamanException(new Problem.RemoteFailed(serverName, message), e);
   }
 
-  AsamanException serverError(String message, Throwable cause, Hint... hints) {
-    return new AsamanException(new Problem.RemoteFailed(serverName, message, hints), cause);
+  AsamanException serverError(Message message) {
+    return new AsamanException(new Problem.RemoteFailed(serverName, message));
   }
 
   AsamanException serverError(String message, Hint... hints) {
-    return new AsamanException(new Problem.RemoteFailed(serverName, message, hints));
+    return serverError(Message.of(message, hints));
   }
 
   /// Returns a printable message for a gRPC error. If the description is empty or just "io

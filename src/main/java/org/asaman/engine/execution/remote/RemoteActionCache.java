@@ -75,7 +75,7 @@ public final class RemoteActionCache {
       }
       if (disabled.compareAndSet(false, true)) {
         warnings.accept(
-            Message.of("building without shared results")
+            Message.of("building without the remote cache")
                 .withCause(ProblemFormatter.message(e.problem())));
       }
       return Optional.empty();
@@ -91,7 +91,7 @@ public final class RemoteActionCache {
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
     return server.retrier.execute(
-        "a result",
+        "look up a cached build result",
         () -> {
           try {
             return Optional.of(stub().getActionResult(request));
@@ -128,11 +128,13 @@ public final class RemoteActionCache {
             .build();
     try {
       server.uploader.uploadMissing(blobs);
-      var _ = server.retrier.execute("taking a result", () -> stub().updateActionResult(request));
+      var _ =
+          server.retrier.execute("upload a build result", () -> stub().updateActionResult(request));
     } catch (AsamanException e) {
       if (readOnly.compareAndSet(false, true) && !disabled.get()) {
         warnings.accept(
-            Message.of("results are not shared").withCause(ProblemFormatter.message(e.problem())));
+            Message.of("build results will not be uploaded to the remote cache")
+                .withCause(ProblemFormatter.message(e.problem())));
       }
     }
   }

@@ -89,7 +89,8 @@ final class RemoteActionExecution {
             return response.filter(reply -> reply.getStatus().getCode() == 0);
           }
           if (operationName.isEmpty() && Instant.now().isBefore(deadline)) {
-            throw GrpcRetrier.statusException(Status.UNAVAILABLE, "it says nothing of the build");
+            throw GrpcRetrier.statusException(
+                Status.UNAVAILABLE, "the server sent no status for the build");
           }
         } catch (StatusRuntimeException e) {
           handleFailure(e, startTime);
@@ -145,7 +146,7 @@ final class RemoteActionExecution {
           stream.read(Math.min(remainingMillis, idleTimeoutMillis), TimeUnit.MILLISECONDS);
       if (operation == null) {
         throw GrpcRetrier.statusException(
-            Status.UNAVAILABLE, "it ended the connection before the build had ended");
+            Status.UNAVAILABLE, "the server closed the connection before the build finished");
       }
       return operation;
     } catch (StatusException e) {
@@ -202,7 +203,8 @@ final class RemoteActionExecution {
   }
 
   private static StatusRuntimeException invalidResponse() {
-    return GrpcRetrier.statusException(Status.INTERNAL, "its answer is not the result of a build");
+    return GrpcRetrier.statusException(
+        Status.INTERNAL, "the server's response is not a valid build result");
   }
 
   private static StatusRuntimeException toException(com.google.rpc.Status status) {
@@ -239,7 +241,7 @@ final class RemoteActionExecution {
       deadline = Instant.now().plus(timeoutIncludingQueue);
     }
     connection.retrier.backOffOrThrow(
-        "the build",
+        "run the build",
         operationLost ? Status.UNAVAILABLE.asRuntimeException() : e,
         Math.max(failures, restarts));
   }

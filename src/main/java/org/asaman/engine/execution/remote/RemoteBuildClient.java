@@ -121,7 +121,7 @@ public final class RemoteBuildClient implements AutoCloseable {
                     .probe(requirements, rootfs);
             return new ProbedWorkers(createExecutor(rootfs, usage.cachePolicy()), toolchain);
           } catch (InterruptedException _) {
-            throw ParallelTasks.cancelled("interrupted while workers were looked at");
+            throw ParallelTasks.cancelled("interrupted while checking the remote workers");
           }
         });
   }

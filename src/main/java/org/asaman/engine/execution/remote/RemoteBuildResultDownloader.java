@@ -12,6 +12,7 @@ import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Validates the untrusted build results from a remote server, and downloads their files.
 ///
@@ -30,7 +31,7 @@ record RemoteBuildResultDownloader(
   /// @throws MissingBlobException if the server lacks one of the blobs
   BuildActionResult download(Reapi.ActionResult remoteResult) throws InterruptedException {
     if (remoteResult.getOutputDirectoriesCount() > MAX_OUTPUT_FOLDERS) {
-      throw invalidResponse("more output than a build may write");
+      throw invalidResponse("it has more than " + MAX_OUTPUT_FOLDERS + " output directories");
     }
     Map<String, OutputFile> outputs = new TreeMap<>();
     for (Reapi.OutputFile file : remoteResult.getOutputFilesList()) {
@@ -66,7 +67,7 @@ record RemoteBuildResultDownloader(
           || segment.equals(".")
           || segment.equals("..")
           || segment.indexOf('\0') >= 0) {
-        throw invalidResponse("an output file that lies nowhere: " + path);
+        throw invalidResponse("an output file has the unsafe path '" + path + "'");
       }
     }
     outputs.put(path, new OutputFile(path, digest, executable));
@@ -74,7 +75,9 @@ record RemoteBuildResultDownloader(
     if (outputs.size() > MAX_OUTPUT_FILES
         || digest.size() > MAX_OUTPUT_BYTES
         || totalBytes > MAX_OUTPUT_BYTES) {
-      throw invalidResponse("more output than a build may write");
+      throw invalidResponse(
+          "the output exceeds the limit of %d files or %d MiB"
+              .formatted(MAX_OUTPUT_FILES, MAX_OUTPUT_BYTES >> 20));
     }
   }
 
@@ -82,13 +85,14 @@ record RemoteBuildResultDownloader(
       throws InterruptedException {
     Digest treeDigest = parseDigest(folder.getTreeDigest());
     if (treeDigest.size() > MAX_TREE_BYTES) {
-      throw invalidResponse("more output than a build may write");
+      throw invalidResponse(
+          "a directory listing is larger than " + (MAX_TREE_BYTES >> 20) + " MiB");
     }
     cas.download(List.of(treeDigest));
     try {
       return Reapi.Tree.parseFrom(store.read(treeDigest)).getRoot();
     } catch (InvalidProtocolBufferException _) {
-      throw invalidResponse("an output folder that is none: " + folder.getPath());
+      throw invalidResponse("the listing of the directory '" + folder.getPath() + "' is malformed");
     }
   }
 
@@ -115,11 +119,14 @@ record RemoteBuildResultDownloader(
     try {
       return DigestProtobufConverter.fromProto(digestProto);
     } catch (InvalidProtocolBufferException _) {
-      throw invalidResponse("a digest that is none");
+      throw invalidResponse("a file's hash or size is malformed");
     }
   }
 
-  private RuntimeException invalidResponse(String description) {
-    return retrier.serverError("answers with " + description, Hint.of("do not use this server"));
+  private RuntimeException invalidResponse(String cause) {
+    return retrier.serverError(
+        Message.of("the server sent an invalid build result")
+            .withCause(cause)
+            .withHints(Hint.of("do not use this server until its administrator has checked it")));
   }
 }

@@ -67,7 +67,7 @@ record RemoteExecutor(
         server.uploader.invalidate();
         skipCacheLookup = true;
         server.retrier.backOffOrThrow(
-            "content that it had a moment ago",
+            "keep the build's files in the server's cache",
             GrpcRetrier.statusException(Status.ABORTED, String.valueOf(e.getMessage())),
             failures);
       }

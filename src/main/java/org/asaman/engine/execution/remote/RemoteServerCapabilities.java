@@ -34,24 +34,31 @@ record RemoteServerCapabilities(
         Reapi.GetCapabilitiesRequest.newBuilder().setInstanceName(connection.instance()).build();
     Reapi.ServerCapabilities capabilities =
         retrier.execute(
-            "its capabilities",
+            "query the server's capabilities",
             () -> connection.stub(CapabilitiesGrpc::newBlockingStub, 0).getCapabilities(request));
     Reapi.CacheCapabilities cache = capabilities.getCacheCapabilities();
     if (!supportsVersion2(capabilities)) {
-      throw retrier.serverError("does not support version 2 of the Remote Execution API");
+      throw retrier.serverError(
+          "the server does not support version 2 of the Remote Execution API",
+          Hint.of("use a server that supports this version"));
     }
     if (!cache.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retrier.serverError("does not support SHA-256", Hint.of("name another server"));
+      throw retrier.serverError(
+          "the server does not support SHA-256",
+          Hint.of("enable SHA-256 on the server, or use another server"));
     }
     Reapi.ExecutionCapabilities execution = capabilities.getExecutionCapabilities();
     if (requireExecution && !execution.getExecEnabled()) {
       throw retrier.serverError(
-          "cannot build, it only shares results", Hint.of("use it with --remote-cache instead"));
+          "the server is only a cache, and cannot run builds",
+          Hint.of("pass its URL to `--remote-cache` instead"));
     }
     if (requireExecution
         && execution.getDigestFunction() != Reapi.DigestFunction.Value.SHA256
         && !execution.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retrier.serverError("cannot build with SHA-256", Hint.of("name another server"));
+      throw retrier.serverError(
+          "the server does not support SHA-256 for remote builds",
+          Hint.of("enable SHA-256 on the server, or use another server"));
     }
     long serverBatchLimit = cache.getMaxBatchTotalSizeBytes();
     return new RemoteServerCapabilities(

@@ -59,27 +59,34 @@ record RemoteWorkerProbe(
         executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
       throw unsuitableWorkersError(
-          requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));
+          requirements,
+          Message.of("the server's workers cannot start " + requirements.interpreter())
+              .withOutput(lastLogLine(result)));
     }
     JsonNode report = readReport(result);
     String workingDirectory = report.path("folder").asString("");
     if (!workingDirectory.equals("/" + WORK_FOLDER)) {
       String printablePath = server.retrier.sanitize(workingDirectory);
       throw server.retrier.serverError(
-          "its workers show the files of a build in " + printablePath + ", not at the root",
-          Hint.of("use a server whose workers give each build its own file system"));
+          Message.of("the server's workers run builds in the wrong directory")
+              .withCause("expected /" + WORK_FOLDER + ", found " + printablePath)
+              .withHints(
+                  Hint.of("use a server whose workers give each build its own file system")));
     }
     for (var file : hashesByPath.entrySet()) {
       if (!report.path("files").path(file.getKey()).asString("").equals(file.getValue())) {
-        throw unsuitableWorkersError(requirements, "have a different " + file.getKey());
+        throw unsuitableWorkersError(
+            requirements,
+            Message.of("the server's workers do not match the local build environment")
+                .withCause("they have a different " + file.getKey()));
       }
     }
     if (report.path("network").asBoolean(false)) {
       warnings.accept(
-          Message.of(
-              "the workers of "
-                  + server.connection.options
-                  + " have a network: what a build loads from it is in no record"));
+          Message.of("builds on " + server.connection.options + " have network access")
+              .withDetail("asaman cannot record or verify what these builds download")
+              .withHints(
+                  Hint.of("ask the server's administrator to block network access for builds")));
     }
     Map<List<String>, String> outputsByCommand = new LinkedHashMap<>();
     for (int i = 0; i < SystemToolchain.PROBE_COMMANDS.size(); i++) {
@@ -158,28 +165,30 @@ record RemoteWorkerProbe(
 
   private AsamanException invalidReportError() {
     return server.retrier.serverError(
-        "its workers do not tell what they are", Hint.of("name another server"));
+        Message.of("failed to inspect the server's workers")
+            .withCause("asaman's test job returned no valid report")
+            .withHints(
+                Hint.of("report this to the server's administrator, or use another server")));
   }
 
   private static String sha256(Path file) {
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file).hash());
   }
 
-  private String formatLastLogLine(BuildActionResult result) {
+  private List<String> lastLogLine(BuildActionResult result) {
     String log = server.store.readText(result.log()).strip();
     String lastLine = log.lines().reduce("", (_, line) -> line);
-    return lastLine.isEmpty() ? "" : " (" + server.retrier.sanitize(lastLine) + ")";
+    return lastLine.isEmpty() ? List.of() : List.of(server.retrier.sanitize(lastLine));
   }
 
-  private AsamanException unsuitableWorkersError(
-      WorkerRequirements requirements, String description) {
+  private AsamanException unsuitableWorkersError(WorkerRequirements requirements, Message message) {
     return server.retrier.serverError(
-        "its workers " + description,
         requirements.rootfs().isPresent()
-            ? Hint.of(
-                "they have to support chrootRootDigest, or name with --remote-property"
-                    + " container-image=IMAGE one that holds what --root does")
-            : Hint.of(
-                "name with --python one that they have too, or give them a root with --root"));
+            ? message.withHints(
+                Hint.of("use a server that supports the `chrootRootDigest` platform property"),
+                Hint.of("or pass the same image as `--remote-property container-image=IMAGE`"))
+            : message.withHints(
+                Hint.of("pass `--python` with an interpreter that the workers also have"),
+                Hint.of("or pass `--root` with a container image to build in")));
   }
 }

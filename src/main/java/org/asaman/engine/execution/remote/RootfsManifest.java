@@ -15,6 +15,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// An index of the regular files in a root file system, used to upload it to a server.
@@ -35,12 +36,12 @@ record RootfsManifest(
         manifest.add(file, tree);
       }
     } catch (IOException e) {
-      throw invalidRootfs(rootfs, "cannot be read (" + ProblemFormatter.describe(e) + ")");
+      throw invalidRootfs(rootfs, ProblemFormatter.describe(e));
     } catch (UncheckedIOException e) {
-      throw invalidRootfs(rootfs, "cannot be read (" + e.getMessage() + ")");
+      throw invalidRootfs(rootfs, String.valueOf(e.getMessage()));
     }
     if (!tree.store(store).equals(rootfs.digest())) {
-      throw invalidRootfs(rootfs, "was changed in the cache");
+      throw invalidRootfs(rootfs, "its files were changed in the cache");
     }
     return manifest;
   }
@@ -59,8 +60,11 @@ record RootfsManifest(
     }
   }
 
-  private static AsamanException invalidRootfs(RootfsDirectory rootfs, String message) {
+  private static AsamanException invalidRootfs(RootfsDirectory rootfs, String cause) {
     return AsamanException.badFile(
-        rootfs.folder(), message, Hint.of("remove it and run the same command again"));
+        rootfs.folder(),
+        Message.of("cannot use the cached root file system")
+            .withCause(cause)
+            .withHints(Hint.of("delete this directory and run the same command again")));
   }
 }

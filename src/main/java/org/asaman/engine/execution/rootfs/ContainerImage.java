@@ -73,7 +73,7 @@ record ContainerImage(
       return fromManifest(json, blobSource);
     }
     if (json.size() != 1) {
-      throw new IOException("it has " + json.size() + " images; save one");
+      throw new IOException("expected one image in the archive, found " + json.size());
     }
     JsonNode image = json.get(0);
     List<String> layers =
@@ -90,7 +90,7 @@ record ContainerImage(
       Path configuration, List<String> layerHashes, List<String> layers, BlobSource blobSource)
       throws IOException {
     if (layers.size() > MAX_LAYERS) {
-      throw new IOException("it has more than " + MAX_LAYERS + " layers");
+      throw new IOException("the image has more than " + MAX_LAYERS + " layers");
     }
     return new ContainerImage(
         Digest.ofUtf8(hashBlob(configuration) + " " + layerHashes),
@@ -101,7 +101,7 @@ record ContainerImage(
 
   private static String hashBlob(Path blob) throws IOException {
     if (!isRegularFile(blob)) {
-      throw new IOException("its part " + blob.getFileName() + " is missing");
+      throw new IOException("the image's file " + blob.getFileName() + " is missing");
     }
     return Digest.ofFile(blob).hash();
   }
@@ -111,7 +111,7 @@ record ContainerImage(
     Path blob = imageRoot.resolve("blobs/sha256/" + sha256);
     Path file = isRegularFile(blob) ? blob : imageRoot.resolve(sha256);
     if (!hashBlob(file).equals(sha256)) {
-      throw new IOException("its part sha256:" + sha256 + " is damaged");
+      throw new IOException("hash mismatch for sha256:" + sha256);
     }
     return file;
   }
@@ -123,7 +123,8 @@ record ContainerImage(
     JsonNode manifest = manifestOrIndex;
     for (int depth = 0; manifest.path("manifests").isArray(); depth++) {
       if (depth == MAX_INDEX_DEPTH) {
-        throw new IOException("its lists of images lead to none");
+        throw new IOException(
+            "the image index is nested more than " + MAX_INDEX_DEPTH + " levels deep");
       }
       manifest =
           readJson(
@@ -154,7 +155,7 @@ record ContainerImage(
             .toList();
     if (matches.size() != 1) {
       String description = matches.isEmpty() ? "no image" : "several images";
-      throw new IOException("it has " + description + " for linux/" + architecture);
+      throw new IOException("the image index lists " + description + " for linux/" + architecture);
     }
     return matches.getFirst();
   }
@@ -164,7 +165,9 @@ record ContainerImage(
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new UncheckedIOException(
           new IOException(
-              "it names a part by no SHA-256: '" + DisplayTextSanitizer.escape(digest) + "'"));
+              "the image manifest has an invalid SHA-256 digest '"
+                  + DisplayTextSanitizer.escape(digest)
+                  + "'"));
     }
     return digest.substring(digest.indexOf(':') + 1);
   }
@@ -180,12 +183,12 @@ record ContainerImage(
 
   static JsonNode readJson(Path file) throws IOException {
     if (!isRegularFile(file) || Files.size(file) > MAX_JSON_BYTES) {
-      throw new IOException("its " + file.getFileName() + " is not a manifest");
+      throw new IOException("the image's " + file.getFileName() + " is missing or too large");
     }
     try {
       return JSON.readTree(Files.readAllBytes(file));
     } catch (JacksonException _) {
-      throw new IOException("its " + file.getFileName() + " is not a manifest");
+      throw new IOException("the image's " + file.getFileName() + " is not valid JSON");
     }
   }
 

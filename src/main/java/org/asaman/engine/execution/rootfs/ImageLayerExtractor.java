@@ -87,7 +87,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
     if (name.equals(OPAQUE_WHITEOUT)) {
       applyOpaqueWhiteout(parentOf(resolveParentSymlinks(path)));
     } else if (Set.of("", ".", "..").contains(deletedName)) {
-      throw new IOException(path + " deletes nothing that a layer can have");
+      throw new IOException("an image layer has an invalid deletion marker (whiteout): " + path);
     } else {
       applyWhiteout(
           resolveParentSymlinks(path.substring(0, path.length() - name.length()) + deletedName));

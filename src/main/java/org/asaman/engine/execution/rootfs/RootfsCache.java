@@ -52,11 +52,11 @@ public record RootfsCache(DiskCacheStore store) {
     }
     throw AsamanException.badFile(
         location,
-        "not found",
+        "the root file system to build in was not found",
         Hint.of(
-            "name a folder, a tar or "
+            "pass `--root` a directory, a tar archive or `"
                 + OciRegistryClient.SCHEME
-                + "HOST/NAME@sha256:… with --root"));
+                + "HOST/NAME@sha256:HASH`"));
   }
 
   private RootfsDirectory openRegistryImage(OciRegistryClient registry) throws IOException {
@@ -126,7 +126,9 @@ public record RootfsCache(DiskCacheStore store) {
     RootfsDirectory copy = copyIntoCache(path);
     if (!copy.digest().equals(digest)) {
       throw AsamanException.badFile(
-          path, "was changed while it was read", Hint.of("run the command again"));
+          path,
+          "the directory changed while asaman was reading it",
+          Hint.of("run the command again"));
     }
     return copy;
   }
@@ -185,6 +187,10 @@ public record RootfsCache(DiskCacheStore store) {
   }
 
   private static AsamanException invalidRootfs(String location, IOException e) {
-    return AsamanException.badFile(location, "cannot be used as a root", e);
+    return AsamanException.badFile(
+        location,
+        "failed to load the root file system to build in",
+        e,
+        Hint.of("export or download the image again, or pass another one with `--root`"));
   }
 }

@@ -97,7 +97,7 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     String text = name.toString();
     if (!decodesLosslessly(name, text)) {
       throw AsamanException.badFile(
-          file, "has a name or target that is not UTF-8", Hint.of("rename or remove it"));
+          file, "the file name or symlink target is not UTF-8", Hint.of("rename or remove it"));
     }
     return text;
   }
@@ -109,8 +109,8 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   private static AsamanException readError(Path file, IOException e) {
     return AsamanException.badFile(
         file,
-        "cannot be read as part of a root",
+        "failed to read this part of the `--root` directory",
         e,
-        Hint.of("let its owner make a tar of the root, and pass that with --root"));
+        Hint.of("ask the directory's owner for a tar archive of it, and pass that with `--root`"));
   }
 }

@@ -98,7 +98,8 @@ final class RootfsMerkleTreeBuilder implements ArchiveMemberSink {
     Node.File targetFile = files.get(target);
     if (targetFile == null) {
       throw new UncheckedIOException(
-          new IOException(path + " is a hard link to " + target + ", which is not part of a root"));
+          new IOException(
+              path + " is a hard link to " + target + ", which is missing or excluded"));
     }
     addFile(path, targetFile);
     extractor.ifPresent(writer -> writer.hardLink(path, target));

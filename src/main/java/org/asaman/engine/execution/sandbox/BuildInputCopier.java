@@ -142,7 +142,8 @@ final class BuildInputCopier {
           pendingSymlinks.remove(link);
         }
         if (symlinkCopyCount > MAX_SYMLINK_COPIES) {
-          throw new IOException("its links stand for more than " + MAX_SYMLINK_COPIES + " files");
+          throw new IOException(
+              "the source's symlinks expand to more than " + MAX_SYMLINK_COPIES + " files");
         }
       }
     }

@@ -42,6 +42,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.DirectoryLister;
 
@@ -68,7 +69,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   private static final String RANDOM_PATH_PREFIX = "/tmp/asaman-box-";
 
-  private static final Hint MOUNT_HINT = Hint.of("mount it writable, with the option exec");
+  private static final Hint MOUNT_HINT = Hint.of("mount /tmp with the options `rw,exec`");
 
   /// One semaphore per build directory. File locks only exclude other processes, so builds in this
   /// process wait for each other here.
@@ -119,8 +120,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
       throws IOException, InterruptedException {
     if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
       throw new AsamanException(
-          new Problem.SandboxUnavailable(
-              "builds run in /tmp, which cannot be written", MOUNT_HINT));
+          new Problem.SandboxUnavailable("cannot write to /tmp, where builds run", MOUNT_HINT));
     }
     Semaphore semaphore =
         folder.toString().startsWith(RANDOM_PATH_PREFIX)
@@ -351,8 +351,11 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
             .containsAll(attributes.permissions())) {
       throw AsamanException.badFile(
           parent,
-          "is another user's or open to others (owner " + attributes.owner().getName() + ")",
-          Hint.of("build in a sandbox: leave out --sandbox none"));
+          Message.of("cannot build safely in this directory")
+              .withCause("it is not private to you (owner: " + attributes.owner().getName() + ")")
+              .withHints(
+                  Hint.of("ask its owner to delete it"),
+                  Hint.of("if you passed `--sandbox none`, remove that option")));
     }
   }
 }

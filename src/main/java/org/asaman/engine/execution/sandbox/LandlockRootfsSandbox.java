@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.formats.problem.AsamanException;
@@ -76,7 +77,8 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
           spec.settings(),
           scratch);
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "cannot be written", e);
+      throw AsamanException.badFile(
+          scratch, "failed to prepare the build sandbox", e, DiskCacheStore.ioErrorHints());
     }
   }
 

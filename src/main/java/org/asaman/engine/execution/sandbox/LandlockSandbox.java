@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -138,7 +139,8 @@ record LandlockSandbox(
           spec.settings(),
           scratch);
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "cannot be written", e);
+      throw AsamanException.badFile(
+          scratch, "failed to prepare the build sandbox", e, DiskCacheStore.ioErrorHints());
     }
   }
 
@@ -184,7 +186,7 @@ record LandlockSandbox(
     BiConsumer<String, Object> addEntry =
         (key, value) -> {
           if (value.toString().contains("\0")) {
-            throw new IllegalArgumentException("a zero byte in " + key);
+            throw new IllegalArgumentException("the sandbox request has a NUL byte in " + key);
           }
           text.append(key + "=" + value + "\0");
         };
@@ -237,7 +239,7 @@ record LandlockSandbox(
     }
   }
 
-  /// Deletes `file` and writes it anew. Overwriting it in place could follow a symlink planted by a
+  /// Deletes and recreates `file`. Overwriting it in place could follow a symlink planted by a
   /// malicious build dependency.
   private static void replaceFile(Path file, String text) throws IOException {
     Files.deleteIfExists(file);

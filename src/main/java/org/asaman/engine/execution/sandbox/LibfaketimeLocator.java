@@ -14,9 +14,11 @@ public final class LibfaketimeLocator {
 
   private LibfaketimeLocator() {}
 
-  /// Returns an installation hint if the host lacks libfaketime, and otherwise empty.
+  /// Returns the reason to display if the host lacks libfaketime, and otherwise empty.
   public static Optional<String> unavailableReason() {
-    return findOnHost().isPresent() ? Optional.empty() : Optional.of("install libfaketime");
+    return findOnHost().isPresent()
+        ? Optional.empty()
+        : Optional.of("libfaketime is not installed");
   }
 
   /// Looks for libfaketime at the path where its conda package installs it in `rootfs`.

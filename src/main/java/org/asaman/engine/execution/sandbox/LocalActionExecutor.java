@@ -28,6 +28,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Runs build commands ("actions") on this machine. Each gets its own sandbox, unless the user
 /// passes `--sandbox none`.
@@ -158,7 +159,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       String outputDirectory = command.getOutputPaths(0);
       if (!(new MerkleTreeStore(store).findNode(action.inputRoot(), workingDirectory).orElse(null)
           instanceof Node.Folder(Digest inputDirectory))) {
-        throw new IOException("no folder " + workingDirectory + " in the input root");
+        throw new IOException("the build's inputs have no directory " + workingDirectory);
       }
       if (launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isEmpty()) {
         ParsedAction parsedAction =
@@ -202,7 +203,11 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           observer,
           () -> Optional.of(outputReader.awaitOutputs()));
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "the build cannot be run", e);
+      throw AsamanException.badFile(
+          scratch,
+          "failed to run the build",
+          e,
+          Hint.of("check the free disk space and memory, then run the command again"));
     } finally {
       store.deleteTempFolder(scratch);
     }

@@ -30,7 +30,7 @@ final class NoexecMountCheck {
     if (!isExecutable) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              displayName + " is mounted noexec, so build tools cannot run there", hints));
+              displayName + " is mounted `noexec`, so build tools cannot run there", hints));
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// A root file system (rootfs), such as a container image, extracted to a host directory that is
@@ -67,7 +68,10 @@ public record RootfsDirectory(Path folder, Digest digest) {
     if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       try {
         if (Files.size(file) > MAX_ENVIRONMENT_BYTES) {
-          throw AsamanException.badFile(file, "is longer than variables can be");
+          throw AsamanException.badFile(
+              file,
+              "the image's environment variables exceed " + (MAX_ENVIRONMENT_BYTES >> 10) + " KiB",
+              Hint.of("remove some variables from the image that you pass with `--root`"));
         }
         Files.readString(file)
             .lines()

@@ -43,7 +43,12 @@ public record RootfsProgramRunner(
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
 
-  private static final Hint BROKEN_ROOTFS_HINT = Hint.of("check that coreutils and tar work in it");
+  private static final Hint BROKEN_ROOTFS_HINT =
+      Hint.of("check that coreutils and tar work in this image");
+
+  /// The fix for a build lock whose conda packages are incomplete or no longer available.
+  public static final Hint UPGRADE_LOCK_HINT =
+      Hint.of("to update the build lock, run `asaman sync --upgrade` or `asaman lock --upgrade`");
 
   /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
@@ -82,7 +87,8 @@ public record RootfsProgramRunner(
       String displayName,
       SandboxKind kind,
       Map<String, String> environment) {
-    requirePrograms(rootfs, displayName, Hint.of("install coreutils and tar in it"));
+    requirePrograms(
+        rootfs, displayName, Hint.of("install a shell, coreutils and tar in this image"));
     SandboxSelector selector =
         SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     try {
@@ -92,8 +98,8 @@ public record RootfsProgramRunner(
           .equals(readElfMachine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
             displayName,
-            "is for a different processor",
-            Hint.of("pass an image for this machine with --root"));
+            "the image is for a different CPU architecture",
+            Hint.of("pass an image for this machine with `--root`"));
       }
       throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
           ? new AsamanException(
@@ -109,7 +115,9 @@ public record RootfsProgramRunner(
     for (String program : REQUIRED_PROGRAMS) {
       if (rootfs.findProgram(program).isEmpty()) {
         throw AsamanException.badFile(
-            displayName, "has no program " + program + ", which every build needs", hints);
+            displayName,
+            "the program `" + program + "` is missing, and every build needs it",
+            hints);
       }
     }
   }
@@ -121,7 +129,7 @@ public record RootfsProgramRunner(
       RootfsDirectory rootfs,
       SandboxKind kind,
       Map<String, String> environment) {
-    requirePrograms(rootfs, "the hermetic lock", Hint.of("renew it with asaman lock --upgrade"));
+    requirePrograms(rootfs, "the locked toolchain", UPGRADE_LOCK_HINT);
     SandboxSelector selector =
         SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     return new RootfsProgramRunner(
@@ -144,7 +152,8 @@ public record RootfsProgramRunner(
     try {
       return SandboxSystemMounts.forRootfs(folder.resolve("etc"), rootfs);
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot prepare the sandbox", e);
+      throw AsamanException.badFile(
+          folder, "failed to prepare the build sandbox", e, DiskCacheStore.ioErrorHints());
     }
   }
 
@@ -183,9 +192,9 @@ public record RootfsProgramRunner(
               && reportedTimestamp.compareTo(minTimestamp) > 0;
       return isClockShifted
           ? Optional.empty()
-          : Optional.of("this machine's libfaketime does not run in the root");
+          : Optional.of("this machine's libfaketime does not run in the build's root file system");
     } catch (IOException | TimeoutException e) {
-      return Optional.of("the root's clock cannot be asked (" + e.getMessage() + ")");
+      return Optional.of("failed to run `date` in the build's root file system: " + e.getMessage());
     }
   }
 

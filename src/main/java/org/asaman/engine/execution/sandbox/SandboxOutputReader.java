@@ -120,7 +120,7 @@ final class SandboxOutputReader {
     try {
       return outputsTask.get(1, TimeUnit.MINUTES);
     } catch (TimeoutException e) {
-      throw new IOException("its output does not end", e);
+      throw new IOException("timed out waiting for the build's output files", e);
     } catch (ExecutionException e) {
       switch (e.getCause()) {
         case IOException cause -> throw cause;

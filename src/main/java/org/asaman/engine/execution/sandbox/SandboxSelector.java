@@ -33,14 +33,16 @@ record SandboxSelector(
     boolean isSystemTrusted,
     SandboxLimits limits,
     Map<String, String> environment) {
-  private static final Hint INSTALL_HINT = Hint.of("install bubblewrap 0.7 or later");
+  static final Hint INSTALL_HINT = Hint.of("install bubblewrap 0.7 or later");
 
   /// Matches bubblewrap versions before 0.7, which cannot limit the size of a tmpfs.
   private static final Pattern OUTDATED_BWRAP_PATTERN =
       Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
   private static final String MISSING_CAP_KILL_MESSAGE =
-      "root lacks CAP_KILL, so it could not end a build";
+      "asaman runs as root without CAP_KILL, so it could not stop a build";
+  private static final Message START_FAILURE =
+      Message.of("cannot start the sandbox that isolates builds");
   private static final String PROBE_DIRECTORY = "/tmp/probe";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -56,8 +58,9 @@ record SandboxSelector(
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              "there is no sandbox on " + OperatingSystem.current(),
-              Hint.of("pass --sandbox none to build without protection, or build on Linux")));
+              "builds cannot run in a sandbox on " + OperatingSystem.current(),
+              Hint.of("build on Linux"),
+              Hint.of("or pass `--sandbox none` to build without protection")));
     }
     List<Sandbox> candidates =
         kind.candidates(environment, limits, store.createTempFolder("sandbox")).stream()
@@ -67,10 +70,12 @@ record SandboxSelector(
     if (candidates.isEmpty() && !isSystemTrusted) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              "--root works only with bubblewrap",
-              Hint.of(INSTALL_HINT.oneLine() + ", and leave out --sandbox")));
+              "`--root` works only with the bubblewrap sandbox",
+              INSTALL_HINT,
+              Hint.of("if you passed `--sandbox`, remove that option")));
     }
     Set<String> failures = new LinkedHashSet<>();
+    boolean allLackCapKill = true;
     for (Sandbox candidate : candidates) {
       candidate.prepare();
       SandboxLauncher launcher =
@@ -80,21 +85,31 @@ record SandboxSelector(
         return launcher;
       }
       failures.add(failure.get());
+      allLackCapKill &= launcher.cannotKillBuilds();
     }
 
     if (candidates.isEmpty()) {
       throw new AsamanException(
           kind == SandboxKind.LANDLOCK
               ? new Problem.SandboxUnavailable(
-                  Message.of("python3 is not on PATH", Hint.of("install it")), isSystemTrusted)
+                  START_FAILURE
+                      .withCause("python3 is not on PATH")
+                      .withHints(Hint.of("install Python 3, which the Landlock sandbox needs")),
+                  isSystemTrusted)
               : new Problem.SandboxUnavailable(
-                  Message.of("bubblewrap (bwrap) is not on PATH", INSTALL_HINT), isSystemTrusted));
+                  START_FAILURE
+                      .withCause("bubblewrap (bwrap) is not on PATH")
+                      .withHints(INSTALL_HINT),
+                  isSystemTrusted));
     }
-    if (failures.equals(Set.of(MISSING_CAP_KILL_MESSAGE))) {
+    if (allLackCapKill) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              MISSING_CAP_KILL_MESSAGE,
-              Hint.of("add that capability, or build as an ordinary user")));
+              START_FAILURE
+                  .withCause(MISSING_CAP_KILL_MESSAGE)
+                  .withHints(
+                      Hint.of("grant that Linux capability, or run asaman as a non-root user")),
+              /* optional= */ false));
     }
     Optional<String> outdatedVersion =
         candidates.getLast() instanceof BubblewrapSandbox bubblewrap
@@ -103,16 +118,21 @@ record SandboxSelector(
     if (outdatedVersion.isPresent()) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              outdatedVersion.get() + " is too old",
-              Hint.of(
-                  INSTALL_HINT.oneLine()
-                      + (isSystemTrusted ? ", or leave out --sandbox" : ": --root needs it"))));
+              START_FAILURE
+                  .withCause(
+                      outdatedVersion.get()
+                          + " is too old"
+                          + (isSystemTrusted ? "" : " for `--root`"))
+                  .withHints(INSTALL_HINT)
+                  .withHints(Hint.onlyIf(isSystemTrusted, "or remove the `--sandbox` option")),
+              /* optional= */ false));
     }
     throw new AsamanException(
         new Problem.SandboxUnavailable(
-            Message.of(
-                "no sandbox works here (" + String.join("; ", failures) + ")",
-                new SandboxSetupAdvisor(Path.of("/"), environment).suggestFix()),
+            START_FAILURE
+                .withCause("no sandbox works here")
+                .withOutput(List.copyOf(failures))
+                .withHints(new SandboxSetupAdvisor(Path.of("/"), environment).suggestFixes()),
             isSystemTrusted));
   }
 
@@ -145,7 +165,7 @@ record SandboxSelector(
                   "sh",
                   "-c",
                   buildDirectory == null
-                      ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
+                      ? "command -v tar > /dev/null || { echo tar is missing >&2; exit 1; }"
                       : ": > file && chmod +x file"),
               SandboxExecutionSettings.DEFAULT);
       ChildProcess.ProcessResult result =
@@ -156,7 +176,7 @@ record SandboxSelector(
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(
-            scratch.path(), "the cache", Hint.of("choose another folder with --cache-dir"));
+            scratch.path(), "the cache", Hint.of("choose another directory with `--cache-dir`"));
       }
       if (result.exitCode() == 0) {
         return Optional.empty();

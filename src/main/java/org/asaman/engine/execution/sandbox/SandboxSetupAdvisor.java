@@ -4,10 +4,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 
@@ -26,39 +26,49 @@ record SandboxSetupAdvisor(Path fileSystemRoot, Map<String, String> environment)
   private static final List<String> REQUIRED_PROGRAMS =
       List.of("setsid", "setpriv", "prlimit", "unshare", "tar");
 
-  Hint suggestFix() {
+  List<Hint> suggestFixes() {
     if (!REQUIRED_PROGRAMS.stream().allMatch(this::isInstalled)) {
-      return Hint.of("install util-linux and tar");
+      return List.of(Hint.of("install util-linux and tar"));
     }
-    String assignments =
+    List<String> assignments =
         USER_NAMESPACE_SYSCTLS.stream()
             .filter(this::isBlockedBy)
             .map(sysctl -> sysctl.name() + "=" + sysctl.suggestedValue())
-            .collect(Collectors.joining(" "));
-    if (assignments.isEmpty()) {
-      return Hint.of(
-          containerHint()
-              .orElse(
-                  "allow user namespaces for ordinary users, and install bubblewrap 0.7 or later"));
+            .toList();
+    Optional<Hint> containerHint = containerHint();
+    List<Hint> hints = new ArrayList<>();
+    if (!assignments.isEmpty()) {
+      hints.add(
+          Hint.command(
+              "to allow user namespaces, run" + (containerHint.isPresent() ? " on the host" : ""),
+              Stream.concat(Stream.of("sudo", "sysctl", "-w"), assignments.stream()).toList()));
     }
-    String sysctlHint = "run sudo sysctl -w " + assignments;
-    return Hint.of(
-        containerHint().map(hint -> sysctlHint + " on the host and " + hint).orElse(sysctlHint));
+    containerHint.ifPresent(hints::add);
+    return hints.isEmpty()
+        ? List.of(Hint.of("allow user namespaces for non-root users"), SandboxSelector.INSTALL_HINT)
+        : hints;
   }
 
-  private Optional<String> containerHint() {
+  private Optional<Hint> containerHint() {
     if (environment.containsKey("KUBERNETES_SERVICE_HOST")) {
       return Optional.of(
-          "set seccompProfile and appArmorProfile to Unconfined in the pod's securityContext");
+          Hint.snippet(
+              "add to the pod's `securityContext`",
+              List.of(
+                  "seccompProfile: {type: Unconfined}", "appArmorProfile: {type: Unconfined}")));
     }
-    String hintPrefix =
-        "start the container with --security-opt seccomp=unconfined --security-opt ";
     if (Files.exists(fileSystemRoot.resolve("run/.containerenv"))) {
-      return Optional.of(hintPrefix + "unmask=ALL");
+      return Optional.of(securityOptionsHint("unmask=ALL"));
     }
     return Files.exists(fileSystemRoot.resolve(".dockerenv"))
-        ? Optional.of(hintPrefix + "apparmor=unconfined")
+        ? Optional.of(securityOptionsHint("apparmor=unconfined"))
         : Optional.empty();
+  }
+
+  private static Hint securityOptionsHint(String engineOption) {
+    return Hint.snippet(
+        "start the container with these options",
+        List.of("--security-opt seccomp=unconfined --security-opt " + engineOption));
   }
 
   private boolean isInstalled(String program) {

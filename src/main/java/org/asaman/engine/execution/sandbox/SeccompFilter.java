@@ -50,7 +50,7 @@ final class SeccompFilter {
         default ->
             throw new AsamanException(
                 Problem.SandboxUnavailable.optional(
-                    "there is no sandbox for processors of the kind " + architecture));
+                    "the build sandbox does not support the CPU architecture " + architecture));
       };
     }
 
@@ -142,7 +142,7 @@ final class SeccompFilter {
     if (!isInstalled && !tryInstall()) {
       throw new AsamanException(
           Problem.SandboxUnavailable.optional(
-              "the kernel does not support seccomp, which the sandbox needs",
+              "the kernel does not support seccomp, which the build sandbox needs",
               Hint.of("install bubblewrap")));
     }
     isInstalled = true;

@@ -46,9 +46,6 @@ public final class DiskCacheStore implements AutoCloseable {
 
   private static final int SHA256_BYTES = 32;
 
-  private static final Hint IO_ERROR_HINT =
-      Hint.of("choose a new folder with --cache-dir, or correct its permissions");
-
   private final Path root;
   private final Optional<Path> unsafeAncestor;
   private final PerRunTempDirectory tempDirectory;
@@ -73,7 +70,8 @@ public final class DiskCacheStore implements AutoCloseable {
       store.usageTracker.runLocked(() -> {});
       return store;
     } catch (IOException e) {
-      throw AsamanException.badFile(root, "cannot be used as the cache", e, IO_ERROR_HINT);
+      throw AsamanException.badFile(
+          root, "this directory cannot be used as the cache", e, ioErrorHints());
     }
   }
 
@@ -188,7 +186,10 @@ public final class DiskCacheStore implements AutoCloseable {
   public Digest putFile(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
         && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-      throw AsamanException.badFile(file, "is not a regular file", Hint.of("name a file"));
+      throw AsamanException.badFile(
+          file,
+          "the path is not a regular file",
+          Hint.of("use a file instead of a directory, symlink or device"));
     }
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] prefix = in.readNBytes(MAX_BUFFERED_FILE_BYTES + 1);
@@ -212,7 +213,8 @@ public final class DiskCacheStore implements AutoCloseable {
       move(tempFile, copy);
       return copy;
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be saved in the cache", e, IO_ERROR_HINT);
+      throw AsamanException.badFile(
+          file, "failed to back up the file to the cache", e, ioErrorHints());
     } finally {
       tempDirectory.delete(tempFile);
     }
@@ -277,7 +279,9 @@ public final class DiskCacheStore implements AutoCloseable {
   /// Returns the exception to throw after the caller has deleted a corrupt cache file.
   public static AsamanException corruptionError(Path file) {
     return AsamanException.badFile(
-        file, "was changed in the cache and is removed", Hint.of("run the same command again"));
+        file,
+        "the file was changed in the cache, so asaman removed it",
+        Hint.of("run the same command again"));
   }
 
   public byte[] read(Digest digest) {
@@ -462,9 +466,17 @@ public final class DiskCacheStore implements AutoCloseable {
     return root.resolve(section).resolve(digest.hash().substring(0, 2)).resolve(digest.hash());
   }
 
+  /// Returns the hints for a failed read or write anywhere in the cache directory.
+  public static Hint[] ioErrorHints() {
+    return new Hint[] {
+      Hint.of("check the cache directory's permissions and free space"),
+      Hint.of("or choose another directory with `--cache-dir`")
+    };
+  }
+
   /// Wraps an I/O error of the cache in a user-facing exception.
   public AsamanException ioError(IOException e) {
-    return AsamanException.badFile(root, "the cache cannot be read or written", e, IO_ERROR_HINT);
+    return AsamanException.badFile(root, "failed to read or write the cache", e, ioErrorHints());
   }
 
   /// Creates a file named `fileName` with the content of a cached blob, and returns its path. The

@@ -15,6 +15,7 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// A cache directory that has passed two safety checks.
 ///
@@ -50,11 +51,11 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
   /// other folder.
   static ValidatedCacheDirectory open(Path requestedPath) throws IOException {
-    Hint hint = Hint.of("choose a new folder with --cache-dir or XDG_CACHE_HOME");
+    Hint hint = Hint.of("choose a new directory with `--cache-dir` or `XDG_CACHE_HOME`");
     require(
         !Files.isSymbolicLink(requestedPath) || UnixFileOwnership.hasTrustedOwner(requestedPath),
         requestedPath,
-        "it is another user's link",
+        "it is another user's symlink",
         hint);
     Path root = FilePermissions.createPrivateFolders(requestedPath).toRealPath();
     require(
@@ -79,19 +80,20 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
       }
       return open(root.resolve(NESTED_CACHE_NAME));
     }
-    require(hasTagFile(root), requestedPath, "it is not empty, and asaman did not make it", hint);
+    require(hasTagFile(root), requestedPath, "it is not empty, and asaman did not create it", hint);
     require(
         !UnixFileOwnership.isWritableByOthers(root),
         requestedPath,
         "other users can write to it",
-        Hint.of("if you trust them, run chmod go-w " + root + "; else " + hint.oneLine()));
+        hint,
+        Hint.command("or, if you trust those users, run", "chmod", "go-w", root));
     FilePermissions.set(root, FilePermissions.OWNER_ONLY);
     for (String section : SECTIONS) {
       Path folder = FilePermissions.createPrivateFolders(root.resolve(section));
       require(
           Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS),
           requestedPath,
-          section + " in it is a link",
+          "its subdirectory '" + section + "' is a symlink",
           hint);
     }
     return new ValidatedCacheDirectory(root, isNew ? findUnsafeAncestor(root) : Optional.empty());
@@ -146,7 +148,8 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   private static void require(boolean condition, Path requestedPath, String reason, Hint... hints) {
     if (!condition) {
       throw AsamanException.badFile(
-          requestedPath, "cannot be used as the cache (" + reason + ")", hints);
+          requestedPath,
+          Message.of("this directory cannot be used as the cache", hints).withCause(reason));
     }
   }
 }

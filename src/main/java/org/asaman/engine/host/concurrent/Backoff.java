@@ -60,7 +60,7 @@ public record Backoff(Duration initialDelay, Duration maxDelay) {
       Thread.sleep(delay(retryCount, retryAfter, ThreadLocalRandom.current().nextDouble()));
       return true;
     } catch (InterruptedException _) {
-      throw ParallelTasks.cancelled("interrupted between two tries");
+      throw ParallelTasks.cancelled("interrupted while waiting to retry");
     }
   }
 }

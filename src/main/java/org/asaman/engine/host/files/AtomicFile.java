@@ -157,7 +157,7 @@ public final class AtomicFile {
       PosixFileAttributeView source, PosixFileAttributeView target) throws IOException {
     PosixFileAttributes attributes = source.readAttributes();
     if (!attributes.isRegularFile()) {
-      throw new FileSystemException(null, null, "something else was put in its place");
+      throw new FileSystemException(null, null, "the path is no longer a regular file");
     }
     try {
       target.setGroup(attributes.group());

@@ -22,7 +22,7 @@ public record ExtractionDirectory(Path path) {
     if (!Stream.of(path.split("/")).allMatch(system::isValidFileName)) {
       throw AsamanException.badFile(
           path,
-          "cannot be the name of a file on " + system,
+          "this file name is not allowed on " + system,
           Hint.of("build this package on Linux"));
     }
   }

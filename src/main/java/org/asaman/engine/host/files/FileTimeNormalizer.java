@@ -76,7 +76,7 @@ public final class FileTimeNormalizer {
   /// timestamp-based `.pyc` file, because Python would then treat the bytecode as stale.
   public static void setFixedMtime(Path file) throws IOException {
     if (!file.toFile().setLastModified(FIXED_MTIME.toMillis())) {
-      throw new IOException("cannot set the time of " + file);
+      throw new IOException("failed to set the modification time of " + file);
     }
   }
 }

@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Problem;
 
 /// Expands a folder given on the command line into the files it contains.
 public final class FolderArgumentExpander {
@@ -26,13 +25,13 @@ public final class FolderArgumentExpander {
               .toList();
       if (files.isEmpty()) {
         throw AsamanException.badFile(
-            folder, noMatchMessage, Hint.of("name a file in it, or another folder"));
+            folder, noMatchMessage, Hint.of("pass the path of a file, or another directory"));
       }
       files.forEach(file -> UnixFileOwnership.requireTrusted(file, folder));
       return files;
     } catch (IOException e) {
-      throw new AsamanException(
-          new Problem.BadFile(folder.toString(), "is not a folder that can be read"), e);
+      throw AsamanException.badFile(
+          folder, "failed to list the directory", e, Hint.of("check the path and its permissions"));
     }
   }
 }

@@ -61,7 +61,10 @@ public final class FolderLock implements AutoCloseable {
         }
       } catch (IOException e) {
         throw AsamanException.badFile(
-            lockFile, "cannot be locked", e, Hint.of("delete it if no other asaman runs here"));
+            lockFile,
+            "failed to acquire the file lock",
+            e,
+            Hint.of("if no other asaman process is running, delete the file and try again"));
       } finally {
         IOUtils.closeQuietly(channel);
       }

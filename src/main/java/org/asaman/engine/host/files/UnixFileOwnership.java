@@ -14,6 +14,7 @@ import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.jspecify.annotations.Nullable;
 
 /// Checks file owners and write permissions, to guard against other users of a shared machine. On a
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// For a symlink, the owner of the link is checked, not the owner of its target.
 public final class UnixFileOwnership {
+  private static final Message UNTRUSTED_FILE =
+      Message.of("refusing to use a file that another user may have changed");
   private static final int STICKY_BIT = 01000;
 
   private UnixFileOwnership() {}
@@ -78,8 +81,9 @@ public final class UnixFileOwnership {
         // any writable file of a trusted user, hard-link it here, and overwrite its content.
         throw AsamanException.badFile(
             file,
-            "other users can write to it and to its folder",
-            Hint.of("if you trust it, run chmod go-w " + file));
+            UNTRUSTED_FILE
+                .withCause("other users can write to it and to its directory")
+                .withHints(Hint.command("if you trust its contents, run", "chmod", "go-w", file)));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
@@ -88,16 +92,15 @@ public final class UnixFileOwnership {
 
   private static void requireTrustedOwner(Path file, Path path, Path userPath) throws IOException {
     if (!hasTrustedOwner(path) && !owner(path).equals(owner(userPath))) {
-      String messagePrefix =
-          path.equals(file.toAbsolutePath().normalize()) ? "" : "lies in " + path + ", which ";
+      String subject =
+          path.equals(file.toAbsolutePath().normalize()) ? "it" : "the directory " + path;
       throw AsamanException.badFile(
           file,
-          messagePrefix
-              + "belongs to "
-              + owner(path).getName()
-              + ", not to you or the owner of "
-              + userPath,
-          Hint.of("copy what you trust into a folder of your own"));
+          UNTRUSTED_FILE
+              .withCause(
+                  "%s belongs to %s, not to you or the owner of %s"
+                      .formatted(subject, owner(path).getName(), userPath))
+              .withHints(Hint.of("if you trust the file, copy it into a directory that you own")));
     }
   }
 

@@ -134,7 +134,7 @@ public record ChildProcess(
           throw timeoutError();
         }
         if (exceedsLimits.test(process)) {
-          throw new IOException("it used more memory or processes than it may");
+          throw new IOException("the program exceeded its memory or process limit");
         }
       }
       awaitInterruptIfSigint(process.exitValue());
@@ -211,7 +211,7 @@ public record ChildProcess(
   }
 
   private TimeoutException timeoutError() {
-    return new TimeoutException("no end within " + timeout.toSeconds() + " s");
+    return new TimeoutException("timed out after " + timeout.toSeconds() + " s");
   }
 
   /// Kills a process and its descendants, and waits uninterruptibly for the process to exit.

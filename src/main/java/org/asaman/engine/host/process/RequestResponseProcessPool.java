@@ -138,6 +138,6 @@ public final class RequestResponseProcessPool {
         throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
       }
     }
-    throw new IOException("no answer within " + timeout.toSeconds() + " s");
+    throw new IOException("timed out after " + timeout.toSeconds() + " s");
   }
 }

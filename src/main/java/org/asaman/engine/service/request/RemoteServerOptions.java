@@ -18,7 +18,6 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.RemoteExecutionConfig;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
 /// Selects and configures the remote execution server.
@@ -218,10 +217,7 @@ public record RemoteServerOptions(
         clientKey.isPresent() && clientCertificate.isEmpty(),
         "`--remote-key` requires `--remote-cert`",
         Hint.of("pass the key's client certificate with `--remote-cert`"));
-    // The error message omits the URL, because it may contain credentials.
-    RemoteServerUrl address =
-        ExceptionTranslator.parseArgument(
-            () -> RemoteServerUrl.parse(url), "the address of the server ");
+    RemoteServerUrl address = RemoteServerUrl.parse(url);
     throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         "cannot use TLS certificates with the unencrypted server URL " + address,

@@ -34,7 +34,7 @@ public record CondaPackage(String path, Digest content) {
     Matcher matcher = LINE_PATTERN.matcher(line);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
-          "a toolchain package must have the form PLATFORM/FILE SIZE sha256:HASH");
+          "a toolchain package must have the form `PLATFORM/FILE SIZE sha256:HASH`");
     }
     return new CondaPackage(
         matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));

@@ -23,7 +23,6 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks each conda package into its own cache folder, which all toolchains share.
@@ -113,7 +112,7 @@ record CondaPackageCache(
       return tree;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          pkg.fileName(), "cannot be unpacked", e, Hint.of("check the disk"));
+          pkg.fileName(), "failed to unpack the conda package", e, DiskCacheStore.ioErrorHints());
     }
   }
 
@@ -173,7 +172,7 @@ record CondaPackageCache(
 
   private static Path requirePatchableSize(Path file) throws IOException {
     if (Files.size(file) > MAX_PATCHED_FILE_BYTES) {
-      throw new IOException(file.getFileName() + " has more than 512 MiB");
+      throw new IOException(file.getFileName() + " is larger than 512 MiB");
     }
     return file;
   }

@@ -140,7 +140,7 @@ final class CondaPackageDownloader {
 
   private static String describe(ToolchainSpec spec, List<CondaPackage> packages) {
     return spec.isHermetic()
-        ? ProblemFormatter.pluralize(packages.size(), "package") + " of conda-forge"
+        ? ProblemFormatter.pluralize(packages.size(), "toolchain package") + " from conda-forge"
         : "the toolchain " + spec;
   }
 
@@ -178,7 +178,9 @@ final class CondaPackageDownloader {
   void requireNetwork(String description) {
     if (offlineSource.isPresent()) {
       throw AsamanException.notFound(
-          description, offlineSource.get(), Hint.of("run asaman bundle again"));
+          description,
+          offlineSource.get(),
+          Hint.of("recreate the offline bundle with `asaman bundle` on a machine that is online"));
     }
   }
 }

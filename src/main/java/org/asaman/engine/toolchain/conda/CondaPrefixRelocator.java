@@ -73,7 +73,7 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
                 file.path("file_mode").asString("").equals("binary")));
       }
     } catch (JacksonException e) {
-      throw new IOException("info/paths.json is damaged", e);
+      throw new IOException("info/paths.json is not valid JSON", e);
     }
     placeholders.values().removeIf(placeholder -> placeholder.text().length() < PREFIX.length());
     return new CondaPrefixRelocator(placeholders);
@@ -84,7 +84,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
       return "";
     }
     if (Files.size(file) > MAX_MANIFEST_BYTES) {
-      throw new IOException(file.getFileName() + " is too large");
+      throw new IOException(
+          file.getFileName() + " is larger than " + (MAX_MANIFEST_BYTES >> 20) + " MiB");
     }
     return Files.readString(file);
   }

@@ -32,16 +32,16 @@ public record CondaSolverResult(
     public String describeCause(List<CondaRequirement> libraries) {
       if (requirement.isEmpty()) {
         return isAfterCutoff
-            ? "your cooldown or --exclude-newer excludes it"
-            : "no newer one fits the other libraries";
+            ? "that version is too recent for your cooldown or `--exclude-newer`"
+            : "no newer version is compatible with the other libraries";
       }
       String requiresClause = " requires " + requirement;
       if (!requiredBy.isEmpty()) {
         return requiredBy + requiresClause;
       }
       return libraries.contains(CondaRequirement.Kind.NAMED.of(requirement))
-          ? "the setting 'libraries'" + requiresClause
-          : "its source, or conda-forge's build of it," + requiresClause;
+          ? "the `libraries` setting" + requiresClause
+          : "the package's source, or conda-forge's build of it," + requiresClause;
     }
   }
 

@@ -38,6 +38,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -73,8 +74,8 @@ public final class CondaToolchainProvider {
       ProgressListener listener) {
     AsamanException.throwUsageIf(
         !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
-        "pinned toolchains and hermetic builds work on x86-64 Linux only",
-        Hint.of("use the compilers of this machine, or --root"));
+        "building with locked compilers from conda-forge works on x86-64 Linux only",
+        Hint.of("build with this machine's compilers, or pass a container image with `--root`"));
     this.store = store;
     this.client = client;
     this.offlineSource = offlineSource;
@@ -138,8 +139,7 @@ public final class CondaToolchainProvider {
   public String describeCutoff() {
     return cutoff
         .get()
-        .map(cutoffDate ->
-            " before " + cutoffDate + ", the limit of your cooldown or --exclude-newer")
+        .map(cutoffDate -> " before " + cutoffDate + " (your cooldown or `--exclude-newer`)")
         .orElse("");
   }
 
@@ -654,7 +654,9 @@ public final class CondaToolchainProvider {
             new Problem.NotFound(
                 description,
                 location + describeCutoff(),
-                Stream.concat(Stream.of(Hint.of("allow a later date")), hints.stream())
+                Stream.concat(
+                        Stream.of(Hint.of("pass a later date with `--exclude-newer`")),
+                        hints.stream())
                     .toArray(Hint[]::new)),
             e);
       }
@@ -669,8 +671,9 @@ public final class CondaToolchainProvider {
       throw new AsamanException(
           new Problem.IndexFailed(
               client.redactedLocation(),
-              "lists an unusable package: " + e.getMessage(),
-              Hint.of("choose other versions, or another --toolchain-mirror")),
+              Message.of("the conda channel lists an unusable package")
+                  .withCause(String.valueOf(e.getMessage()))
+                  .withHints(RattlerCondaClient.OTHER_VERSIONS_HINT)),
           e);
     }
   }

@@ -61,11 +61,8 @@ public enum HermeticBuildRules {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "this asaman knows the build rules 1 to "
-                    + NEWEST
-                    + ", not "
-                    + number
-                    + "; upgrade asaman"));
+                "build rules revision %s requires a newer asaman (this one supports 1 to %s)"
+                    .formatted(number, NEWEST)));
   }
 
   /// Returns true if a toolchain string must name this revision of the build rules, as in

@@ -14,7 +14,6 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 
 /// A set of compilers that is unpacked in the cache, ready for use in a sandboxed build.
 public final class InstalledToolchain implements LazyBuildInputDirectory {
@@ -85,9 +84,9 @@ public final class InstalledToolchain implements LazyBuildInputDirectory {
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(),
-          "cannot hold the toolchain",
+          "failed to install the compiler toolchain into the cache",
           e,
-          Hint.of("choose another folder with --cache-dir"));
+          DiskCacheStore.ioErrorHints());
     }
   }
 }

@@ -14,7 +14,8 @@ public record MesonWrapArchive(String name, Digest content) {
   public static MesonWrapArchive parse(String line) {
     Matcher matcher = LINE_PATTERN.matcher(line);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("a wrap must have the form FILE SIZE sha256:HASH");
+      throw new IllegalArgumentException(
+          "a Meson subproject archive must have the form `FILE SIZE sha256:HASH`");
     }
     return new MesonWrapArchive(
         matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));

@@ -86,7 +86,7 @@ final class NativeLibraryVersionCheck {
     for (CondaPackage subpackage : subpackages) {
       if (versions.add(subpackage.version())
           && !satisfies.test(subpackage, subpackage.name() + requirement.versionConstraint())) {
-        violations.add(subpackage.displayName() + " does not meet " + requirement.requirement());
+        violations.add(subpackage.displayName() + " does not satisfy " + requirement.requirement());
       }
     }
     Map<String, List<PackageFile>> constrainedFiles =
@@ -106,7 +106,7 @@ final class NativeLibraryVersionCheck {
             .findFirst()
             .ifPresent(file ->
                 violations.add(
-                    "%s brings its own %s, which must come from %s"
+                    "%s contains its own %s, which must come from %s"
                         .formatted(
                             otherPackage.displayName(), file.path(), requirement.requirement())));
       }

@@ -43,7 +43,8 @@ public record PackagePins(
 
   public static String requireValidSwitch(String name) {
     if (name.length() > 100 || !name.matches(SWITCH_REGEX)) {
-      throw new IllegalArgumentException("it is not a switch for extension modules");
+      throw new IllegalArgumentException(
+          "expected the name of an environment variable that enables extension modules");
     }
     return name;
   }

@@ -25,7 +25,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
     }
     if (packages.stream().mapToLong(pkg -> pkg.content().size()).sum() > MAX_TOTAL_BYTES) {
       throw new IllegalArgumentException(
-          "the toolchain has more than " + (MAX_TOTAL_BYTES >> 30) + " GiB");
+          "the toolchain is larger than " + (MAX_TOTAL_BYTES >> 30) + " GiB");
     }
     if (spec.isHermetic()
         && (packages.stream().map(CondaPackage::qualifiedName).distinct().count() < packages.size()
@@ -39,7 +39,8 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
     }
     for (CondaPackage pkg : packages) {
       if (spec.buildStrategy().platforms().stream().noneMatch(pkg::runsOn)) {
-        throw new IllegalArgumentException(pkg.path() + " is for another platform");
+        throw new IllegalArgumentException(
+            "the toolchain package " + pkg.path() + " is for another platform");
       }
     }
     for (ToolchainSpec.Component component : spec.baseComponents()) {

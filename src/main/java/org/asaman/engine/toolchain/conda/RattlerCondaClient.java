@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -32,6 +33,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -41,6 +43,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs py-rattler, the conda project's client library, in subprocesses to resolve and unpack conda
 /// packages. The py-rattler wheel is pinned by hash and downloaded from the user's package index.
 public final class RattlerCondaClient {
+  static final Hint OTHER_VERSIONS_HINT =
+      Hint.of("choose other toolchain versions, or another mirror with `--toolchain-mirror`");
   static final String WHEEL_FILE_NAME =
       "py_rattler-0.30.0-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
   private static final Digest WHEEL_DIGEST =
@@ -146,8 +150,9 @@ public final class RattlerCondaClient {
                 new AsamanException(
                     new Problem.BadTool(
                         WHEEL_FILE_NAME,
-                        "is needed for toolchains, and your index does not have it",
-                        Hint.of("name an index that has it with --with-index URL"))));
+                        Message.of("your index does not have this wheel")
+                            .withDetail("asaman needs it to download compilers from conda-forge")
+                            .withHints(Hint.of("pass `--with-index` with an index that has it")))));
     return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
   }
 
@@ -182,7 +187,10 @@ public final class RattlerCondaClient {
     } catch (IOException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              "py-rattler", "failed (" + e.getMessage() + ")", Hint.of("run the command again")),
+              "py-rattler",
+              Message.of("the helper that installs conda-forge packages failed")
+                  .withCause(String.valueOf(e.getMessage()))
+                  .withHints(Hint.of("run the command again"))),
           e);
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while py-rattler was running");
@@ -191,35 +199,37 @@ public final class RattlerCondaClient {
 
   private Problem toProblem(Task task, List<String> arguments, Response response) {
     String reason =
-        " ("
-            + DisplayTextSanitizer.truncate(
-                CondaChannelClient.redactSecrets(response.lines().getFirst())
-                    .strip()
-                    .replaceAll("\\s+", " "),
-                300)
-            + ")";
+        DisplayTextSanitizer.truncate(
+            CondaChannelClient.redactSecrets(response.lines().getFirst())
+                .strip()
+                .replaceAll("\\s+", " "),
+            300);
     if (task == Task.UNPACK) {
       return new Problem.BadArchive(
           String.valueOf(Path.of(arguments.getFirst()).getFileName()),
           "",
-          "cannot be unpacked" + reason);
+          "cannot be unpacked (" + reason + ")");
     }
     return switch (response.outcome()) {
       case WITHDRAWN ->
           new Problem.BadFile(
               redactedLocation(),
-              "no longer lists a package that your lock pins" + reason,
-              Hint.of("run asaman lock --upgrade"));
+              Message.of("the conda channel no longer lists a package in the build lock")
+                  .withCause(reason)
+                  .withHints(RootfsProgramRunner.UPGRADE_LOCK_HINT));
       case NO_SOLUTION ->
           new Problem.NotFound(
               "a toolchain with these versions",
-              "in " + redactedLocation() + reason,
-              Hint.of("choose other versions, or another --toolchain-mirror"));
+              "in " + redactedLocation() + " (" + reason + ")",
+              OTHER_VERSIONS_HINT);
       case FAILED, DONE ->
           new Problem.IndexFailed(
               redactedLocation(),
-              "cannot be read" + reason,
-              Hint.of("check your network and --toolchain-mirror"));
+              Message.of("failed to read the conda channel that provides the compilers")
+                  .withCause(reason)
+                  .withHints(
+                      Hint.of("check your network connection and proxy settings"),
+                      Hint.of("to use another mirror of conda-forge, pass `--toolchain-mirror`")));
     };
   }
 
@@ -268,7 +278,10 @@ public final class RattlerCondaClient {
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          libraryFolder.path(), "cannot be written", e, Hint.of("check the disk"));
+          libraryFolder.path(),
+          "failed to unpack py-rattler into the cache",
+          e,
+          DiskCacheStore.ioErrorHints());
     }
     return List.of(
         python,
@@ -308,9 +321,10 @@ public final class RattlerCondaClient {
             new AsamanException(
                 new Problem.BadTool(
                     "py-rattler",
-                    "needs CPython 3."
-                        + MIN_PYTHON_MINOR
-                        + " or newer (not free-threaded) on this machine to fetch toolchains",
-                    Hint.of("install it with your system's package manager"))));
+                    "found no suitable Python to download compilers from conda-forge",
+                    Hint.of(
+                        "install CPython 3."
+                            + MIN_PYTHON_MINOR
+                            + " or newer (not free-threaded) with your system's package manager"))));
   }
 }

@@ -81,21 +81,19 @@ public record ToolchainSpec(
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     if ((rules.isExplicitInSpec() || platform != LinuxTargetPlatform.BUILD_HOST)
         && !versions.containsKey(Component.PYTHON)) {
-      throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
+      throw new IllegalArgumentException(
+          "a toolchain can set build rules or a platform only if it includes Python");
     }
     versions.forEach((component, version) -> {
       if (!isVersion(
           component == Component.PYTHON ? PythonVersionName.of(version).version() : version)) {
         throw new IllegalArgumentException(
-            "'"
-                + version
-                + "' is not a version of "
-                + component
-                + "; write numbers, as in gcc=14.2");
+            "invalid %s version '%s', expected numbers as in `gcc=14.2`"
+                .formatted(component, version));
       }
       if (component == Component.PYTHON && !version.matches("3\\.\\d+t?")) {
         throw new IllegalArgumentException(
-            "'" + version + "' is not a minor version of Python; write it as in python=3.13");
+            "invalid Python version '" + version + "', expected a minor version such as 3.13");
       }
     });
   }
@@ -114,10 +112,8 @@ public record ToolchainSpec(
     if (platforms.matches()) {
       if (!platforms.group(3).equals(LinuxTargetPlatform.BUILD_HOST.toString())) {
         throw new IllegalArgumentException(
-            "this asaman builds on "
-                + LinuxTargetPlatform.BUILD_HOST
-                + ", not on "
-                + platforms.group(3));
+            "unsupported build platform '%s', expected %s"
+                .formatted(platforms.group(3), LinuxTargetPlatform.BUILD_HOST));
       }
       return parse(platforms.group(1)).with(LinuxTargetPlatform.parse(platforms.group(2)));
     }
@@ -133,11 +129,11 @@ public record ToolchainSpec(
               .findFirst()
               .orElseThrow(() ->
                   new IllegalArgumentException(
-                      "'"
+                      "expected NAME=VERSION for gcc, binutils, sysroot, rust or clang, found '"
                           + item
-                          + "' is not part of a toolchain; write NAME=VERSION with gcc, binutils, sysroot, rust or clang"));
+                          + "'"));
       if (!seenComponents.add(component)) {
-        throw new IllegalArgumentException(component + " is named twice; name one version");
+        throw new IllegalArgumentException("the toolchain must list " + component + " only once");
       }
       spec = spec.with(component, nameAndVersion[1].strip());
     }

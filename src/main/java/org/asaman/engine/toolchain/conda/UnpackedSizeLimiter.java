@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Limits the unpacked size of a toolchain's conda packages, both per package and in total.
 final class UnpackedSizeLimiter {
@@ -41,9 +42,14 @@ final class UnpackedSizeLimiter {
         || completedBytes.get() + fileSizes.getSum() > MAX_TOOLCHAIN_BYTES) {
       throw AsamanException.badFile(
           pkg.fileName(),
-          "unpacks to too much: a package may have %d GiB in %d files, and a toolchain %d GiB"
-              .formatted(MAX_PACKAGE_BYTES >> 30, MAX_PACKAGE_FILES, MAX_TOOLCHAIN_BYTES >> 30),
-          Hint.of("pin other packages"));
+          Message.of("the conda package is too large to unpack")
+              .withCause(
+                  "the limits are %d GiB and %d files per package, and %d GiB in total"
+                      .formatted(
+                          MAX_PACKAGE_BYTES >> 30, MAX_PACKAGE_FILES, MAX_TOOLCHAIN_BYTES >> 30))
+              .withHints(
+                  Hint.of("check who added this package to the build lock"),
+                  Hint.of("if you added it, choose fewer or smaller native libraries")));
     }
     return fileSizes.getSum();
   }

@@ -8,18 +8,18 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Assembles the `/usr` folder for cross-compiling Arm wheels on x86-64. The folder mixes conda
 /// packages of both architectures:
-/// - `/usr/include` and `/usr/lib` hold the Arm headers and libraries to compile against.
-/// - `/usr/bin` holds x86-64 programs. They ignore the Arm libraries, and find their own next to
-///   the x86-64 glibc.
+/// - `/usr/include` and `/usr/lib` contain the Arm headers and libraries that the compiler uses.
+/// - `/usr/bin` has x86-64 programs. They ignore the Arm libraries, and find their own next to the
+///   x86-64 glibc.
 /// - The same Python version is installed for both architectures, with one shared standard library.
 record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
@@ -92,9 +92,9 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
         .findFile(tree, "bin/" + name)
         .orElseThrow(() ->
             AsamanException.badFile(
-                "the hermetic lock",
-                "has no program " + name + ", which builds for " + target + " need",
-                Hint.of("renew it with asaman lock --upgrade")));
+                "the locked toolchain",
+                "the program `" + name + "` is missing, and builds for " + target + " need it",
+                RootfsProgramRunner.UPGRADE_LOCK_HINT));
   }
 
   /// Hides the x86-64 headers and libraries, so that the Arm cross-compiler cannot pick them up.

@@ -94,7 +94,7 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements NativeOrCross
 
   @Override
   public String describeFailure(String message) {
-    return "cannot be cross-built for " + platform + ": " + message;
+    return message + " (cross-compiling for " + platform + ")";
   }
 
   @Override
@@ -103,13 +103,13 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements NativeOrCross
     return name.tags().stream()
         .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.wheelTagRegex()))
         .findFirst()
-        .map(tag -> "its wheel has the tag " + tag.platform())
+        .map(tag -> "the built wheel has the wrong platform tag " + tag.platform())
         .or(() -> X86MachineCodeDetector.detect(wheel, sdistBinaries, name.isForAnyPlatform()));
   }
 
   @Override
   public Optional<String> findBuildToolProblem(WheelName name) {
-    return Optional.of("it has machine code, and another build needs it as a tool on x86-64")
+    return Optional.of("its native code must run on x86-64 as a build dependency")
         .filter(_ -> !name.isForAnyPlatform());
   }
 }

@@ -58,7 +58,7 @@ final class X86MachineCodeDetector {
     }
     return x86Files.stream()
         .findFirst()
-        .map(name -> DisplayTextSanitizer.escape(name) + " is x86 code");
+        .map(name -> DisplayTextSanitizer.escape(name) + " was compiled for x86");
   }
 
   /// Returns the architecture of an ELF file, or of the first x86 or Arm object in a static

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
@@ -25,6 +27,7 @@ import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Version;
@@ -65,14 +68,7 @@ public record CondaDependencyResolver(
     }
     reportNewerDefaults(source);
     List<CondaPackage> packages = solveUntilConsistent(collector, tools, libraries).packages();
-    for (CondaPackage pkg : packages) {
-      if (collector.excludedLibraries().contains(pkg.name())) {
-        warn(
-            source,
-            "\"!%s\" has no effect, as Python or another library needs that package; to keep it out of the wheel, set system-libraries = [\"%s\"] in %s"
-                .formatted(pkg.name(), pkg.name(), source.settingsLocation()));
-      }
-    }
+    warnAboutIgnoredExclusions(collector, packages);
     return new PackagePins(
         packages.stream().filter(pkg -> !sharedToolchain.packages().contains(pkg)).toList(),
         needsCompiler ? scanner.findSpeedupFlags() : List.of());
@@ -123,12 +119,17 @@ public record CondaDependencyResolver(
                 olderPackage.name() + " >" + olderPackage.version().orElse("0")))) {
           throw AsamanException.badFile(
               source.subject(),
-              "%s and %s of conda-forge both have %s"
-                  .formatted(
-                      olderPackage.displayName(),
-                      conflict.get().newer().displayName(),
-                      conflict.get().file()),
-              librariesSettingHint(source));
+              Message.of("two of its native libraries from conda-forge conflict")
+                  .withCause(
+                      "%s and %s both contain %s"
+                          .formatted(
+                              olderPackage.displayName(),
+                              conflict.get().newer().displayName(),
+                              conflict.get().file()))
+                  .withHints(
+                      source.settingsHint(
+                          "to exclude the older one",
+                          Map.of("libraries", List.of("!" + olderPackage.name())))));
         }
       } else if (!requirements.addAll(
           collector.findPkgConfigProviders(libraryCheck.findMissingModules(libraries)))) {
@@ -137,7 +138,10 @@ public record CondaDependencyResolver(
       }
     }
     throw AsamanException.badFile(
-        source.subject(), "its libraries keep asking for others", librariesSettingHint(source));
+        source.subject(),
+        Message.of("failed to resolve its native libraries from conda-forge")
+            .withCause("they still required more packages after " + MAX_SOLVE_ROUNDS + " attempts")
+            .withHints(librariesSettingHints(source)));
   }
 
   /// Removes an old package such as `sqlite` if it conflicts with its successor, `libsqlite`. Keeps
@@ -176,9 +180,9 @@ public record CondaDependencyResolver(
                           + sharedToolchain
                               .spec()
                               .buildStrategy()
-                              .describeFailure("its compilers and libraries"),
+                              .describeFailure("a compatible set of compilers and libraries"),
                       notFound.location(),
-                      librariesSettingHint(source))),
+                      librariesSettingHints(source))),
           e);
     }
   }
@@ -197,27 +201,23 @@ public record CondaDependencyResolver(
       List<Version> availableVersions =
           toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
       if (!availableVersions.contains(version)) {
-        Hint onlyBinaryHint = strategy.onlyBinaryHint(source.name());
+        List<Hint> hints = new ArrayList<>();
+        if (!availableVersions.isEmpty()) {
+          hints.add(
+              Hint.of(
+                  "lock %s==%s, which matches the newest %s on conda-forge"
+                      .formatted(source.name(), availableVersions.getLast(), library)));
+        }
+        hints.add(strategy.onlyBinaryHint(source.name()));
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),
                 strategy.describeFailure(
-                    "needs "
-                        + library
-                        + " "
-                        + version
-                        + ", which conda-forge lacks"
-                        + toolchainProvider.describeCutoff()),
+                    "it needs %s %s, which is not on conda-forge%s"
+                        .formatted(library, version, toolchainProvider.describeCutoff())),
                 List.of(),
                 "",
-                availableVersions.isEmpty()
-                    ? onlyBinaryHint
-                    : Hint.of(
-                        "its newest is %s, so lock that version of %s, or %s"
-                            .formatted(
-                                availableVersions.getLast(),
-                                source.name(),
-                                onlyBinaryHint.oneLine()))));
+                hints.toArray(Hint[]::new)));
       }
     }
     return Optional.empty();
@@ -228,20 +228,27 @@ public record CondaDependencyResolver(
   private void reportNewerDefaults(SourcePackage source) {
     ToolchainSpec spec = sharedToolchain.spec();
     if (spec.rules() != HermeticBuildRules.FIRST && !source.isLocalProject()) {
-      spec.with(HermeticBuildRules.NEWEST).defaults().reasons(source.release()).stream()
-          .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
-          .forEach(reason ->
-              listener.note(
-                  "%s: newer build rules have a default for it. %s asaman lock --upgrade takes those rules, and renews all pins and wheels"
-                      .formatted(source.subject(), reason)));
+      List<String> reasons =
+          spec.with(HermeticBuildRules.NEWEST).defaults().reasons(source.release()).stream()
+              .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
+              .toList();
+      if (!reasons.isEmpty()) {
+        listener.note(
+            Message.of("asaman has newer default build settings than the build lock uses")
+                .at(source.subject())
+                .withDetails(reasons)
+                .withDetail(
+                    "updating the lock upgrades all build dependencies and rebuilds all wheels")
+                .withHints(RootfsProgramRunner.UPGRADE_LOCK_HINT));
+      }
     }
   }
 
-  private static Hint librariesSettingHint(SourcePackage source) {
-    return Hint.of(
-        "correct the setting 'libraries' in "
-            + source.settingsLocation()
-            + ", where \"!NAME\" leaves one out");
+  private static Hint[] librariesSettingHints(SourcePackage source) {
+    return new Hint[] {
+      Hint.of("check the `libraries` setting in " + source.settingsLocation()),
+      Hint.of("to exclude a library, list it there with a leading `!`")
+    };
   }
 
   private void reportSolution(
@@ -249,21 +256,20 @@ public record CondaDependencyResolver(
       CondaSolverResult solution,
       CondaLibraryConsistencyCheck libraryCheck,
       List<CondaRequirement> libraries) {
-    Hint hint = Hint.of("if the build fails, set 'libraries' in " + source.settingsLocation());
-    solution
-        .relaxedRequirements()
-        .forEach(constraint ->
-            warnLowPriority(
-                source,
-                "nothing fits the bound '" + constraint + "', so asaman takes another version",
-                hint));
-    solution
-        .droppedNames()
-        .forEach(name ->
-            warnLowPriority(
-                source,
-                "conda-forge has no " + name + " that fits, so asaman leaves it out",
-                hint));
+    Hint hint = Hint.of("if the build fails, set `libraries` in " + source.settingsLocation());
+    List<String> unmetRequirements =
+        Stream.concat(
+                solution.relaxedRequirements().stream()
+                    .map(constraint -> constraint + ": using another version"),
+                solution.droppedNames().stream().map(name -> name + ": building without it"))
+            .toList();
+    if (!unmetRequirements.isEmpty()) {
+      Message message =
+          Message.of("conda-forge has no compatible version of some native libraries", hint)
+              .at(source.subject())
+              .withDetails(unmetRequirements);
+      listener.onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Warning(message)));
+    }
     libraries.stream()
         .filter(library -> library.kind() == CondaRequirement.Kind.GUESSED)
         .flatMap(library ->
@@ -277,16 +283,16 @@ public record CondaDependencyResolver(
         .forEach(name ->
             listener.verbose(
                 source.subject()
-                    + ": takes conda-forge's "
+                    + ": using conda-forge's "
                     + name
-                    + ", as its build names such a library"));
+                    + ", because the build scripts mention that library"));
     List<String> missingModules = libraryCheck.findMissingModules(libraries);
     if (!missingModules.isEmpty()) {
       listener.verbose(
           source.subject()
               + ": pkg-config will not find "
               + ProblemFormatter.abbreviateList(missingModules, 5)
-              + ", which its libraries require",
+              + ", which its native libraries require",
           hint);
     }
     for (CondaSolverResult.HeldBackPackage heldBack : solution.heldBack()) {
@@ -298,21 +304,36 @@ public record CondaDependencyResolver(
                   && !sharedToolchain.packages().contains(pkg))
           .forEach(pkg ->
               listener.verbose(
-                  "%s: its library %s is held behind %s, as %s"
-                      .formatted(
-                          source.subject(), pkg.displayName(), heldBack.newestVersion(), cause)));
+                  Message.of(
+                          "using the library %s instead of the newest version, %s"
+                              .formatted(pkg.displayName(), heldBack.newestVersion()))
+                      .at(source.subject())
+                      .withCause(cause)));
     }
   }
 
-  private void warn(SourcePackage source, String message) {
-    listener.warn(source.subject() + ": " + message);
-  }
-
-  /// Reports a minor warning that may help to diagnose a failed build. `asaman sync` hides it
-  /// unless `--verbose` is set.
-  private void warnLowPriority(SourcePackage source, String message, Hint hint) {
-    listener.onEvent(
-        new ProgressEvent.VerboseMessage(
-            new ProgressEvent.Warning(source.subject() + ": " + message, hint)));
+  private void warnAboutIgnoredExclusions(
+      CondaRequirementCollector collector, List<CondaPackage> packages) {
+    SourcePackage source = collector.source();
+    List<String> names =
+        packages.stream()
+            .map(CondaPackage::name)
+            .filter(name -> collector.excludedLibraries().contains(name))
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      String pronoun = names.size() == 1 ? "it" : "them";
+      listener.warn(
+          Message.of(
+                  "excluding "
+                      + String.join(", ", names)
+                      + " in the `libraries` setting has no effect")
+              .at(source.subject())
+              .withCause("Python or another library depends on " + pronoun)
+              .withHints(
+                  source.settingsHint(
+                      "to keep " + pronoun + " out of the wheel",
+                      Map.of("system-libraries", names))));
+    }
   }
 }

@@ -17,6 +17,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Upgrades selected conda packages, such as OpenSSL, in the pinned build environment of one Python
@@ -114,13 +115,14 @@ public record CondaPinUpgrader(
                   (CondaSolverResult.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
           .ifPresent(pkg ->
               listener.note(
-                  "%s: %s cannot move to %s, as %s; it is pinned at %s"
-                      .formatted(
-                          source.subject(),
-                          pkg.name(),
-                          pkg.newestVersion(),
-                          pkg.describeCause(requirements),
-                          pinnedVersion(pkg.name(), toolchain))));
+                  Message.of(
+                          "cannot upgrade the library %s to %s, so it is locked at %s"
+                              .formatted(
+                                  pkg.name(),
+                                  pkg.newestVersion(),
+                                  pinnedVersion(pkg.name(), toolchain)))
+                      .at(source.subject())
+                      .withCause(pkg.describeCause(requirements))));
     }
   }
 

@@ -17,6 +17,8 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -55,7 +57,10 @@ public final class CondaPinValidator {
     NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
     for (String name : source.pins().switches()) {
       if (!scanner.findSpeedupFlags().contains(name)) {
-        throw pinFile.invalidPin(source.subject() + ": its source has no switch " + name);
+        throw invalidToolchain(
+            pinFile,
+            source,
+            "the lock sets the variable " + name + ", but the source has no such build option");
       }
     }
     // Skip the conda package checks for an offline bundle. `asaman bundle` already ran them when it
@@ -69,11 +74,12 @@ public final class CondaPinValidator {
       List<String> unsatisfiedRequirements =
           toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
       if (!unsatisfiedRequirements.isEmpty()) {
-        throw pinFile.invalidPin(
-            source.subject()
-                + ": the setting 'libraries' requires "
+        throw invalidToolchain(
+            pinFile,
+            source,
+            "the `libraries` setting requires "
                 + ProblemFormatter.abbreviateList(unsatisfiedRequirements, 10)
-                + ", which no pin meets");
+                + ", which no locked package satisfies");
       }
     }
     if (channelUnreachable) {
@@ -95,14 +101,17 @@ public final class CondaPinValidator {
       channelUnreachable = true;
       listener.onEvent(new ProgressEvent.UncacheableRun());
       listener.warn(
-          pinFile.path()
-              + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index");
+          Message.of("cannot check that the builds need all locked conda packages")
+              .at(pinFile.path())
+              .withCause("conda-forge's index does not answer")
+              .withHints(Hint.of("to run this check, build again when conda-forge is reachable")));
       return;
     }
     if (!unneededPackages.isEmpty()) {
-      throw pinFile.invalidPin(
-          source.subject()
-              + ": no requirement and no setting leads to conda-forge's "
+      throw invalidToolchain(
+          pinFile,
+          source,
+          "no requirement or setting needs conda-forge's "
               + ProblemFormatter.abbreviateList(
                   unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
     }
@@ -137,11 +146,20 @@ public final class CondaPinValidator {
             ? List.of()
             : toolchainProvider.findViolations(toolchain, constraints);
     if (!violations.isEmpty()) {
-      throw pinFile.invalidPin(
-          collector.source().subject()
-              + ": conda-forge's "
-              + ProblemFormatter.abbreviateList(violations, 3));
+      throw invalidToolchain(
+          pinFile,
+          collector.source(),
+          "conda-forge's " + ProblemFormatter.abbreviateList(violations, 3));
     }
+  }
+
+  private static AsamanException invalidToolchain(
+      PinnedBuildInputsFile pinFile, SourcePackage source, String cause) {
+    return new AsamanException(
+        new Problem.InvalidPin(
+            pinFile,
+            Message.of("the locked build environment of " + source.subject() + " is invalid")
+                .withCause(cause)));
   }
 
   /// Returns the pinned conda packages that the build does not need.

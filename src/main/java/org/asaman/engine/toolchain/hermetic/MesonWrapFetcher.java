@@ -22,6 +22,8 @@ import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -61,14 +63,16 @@ public record MesonWrapFetcher(
           throw e;
         }
         listener.warn(
-            source.subject()
-                + ": Meson's "
-                + download.name()
-                + " is not pinned ("
-                + ProblemFormatter.oneLine(e.problem())
-                + "); if the build needs it, run asaman lock --upgrade "
-                + (source.isFolder() ? "." : source.name())
-                + " where that address answers");
+            Message.of("failed to download and lock the Meson subproject " + download.name())
+                .at(source.subject())
+                .withCause(ProblemFormatter.message(e.problem()))
+                .withHints(
+                    Hint.of(
+                        "if the build needs it, retry with "
+                            + (source.isFolder()
+                                ? "`asaman lock --upgrade .`"
+                                : "`asaman sync -U %1$s` or `asaman lock -U %1$s`"
+                                    .formatted(source.name())))));
       }
     }
     return withWraps(wraps);
@@ -85,7 +89,11 @@ public record MesonWrapFetcher(
           .filter(download -> download.name().equals(wrap.name()))
           .map(this::fetch)
           .noneMatch(wrap::equals)) {
-        throw pinFile.invalidPin(source.subject() + " has no .wrap file that names " + wrap);
+        throw new AsamanException(
+            new Problem.InvalidPin(
+                pinFile,
+                Message.of("a locked Meson subproject of " + source.subject() + " is invalid")
+                    .withCause("the source has no .wrap file that names " + wrap)));
       }
     }
     return withWraps(pinnedWraps);
@@ -105,8 +113,9 @@ public record MesonWrapFetcher(
         AsamanException.badFile(
             download.name(),
             allowedHosts == AllowedHosts.ANY
-                ? "has no http or https address"
-                : "has no address on WrapDB or a public code host");
+                ? "its Meson .wrap file lists no valid HTTP or HTTPS URL"
+                : "its Meson .wrap file lists no URL on WrapDB or a public code host",
+            Hint.of("ask the package's maintainers to update the URL"));
     for (String url : download.urls()) {
       try {
         return new MesonWrapArchive(

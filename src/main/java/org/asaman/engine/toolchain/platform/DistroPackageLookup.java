@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
@@ -30,6 +32,13 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
 
   private static final Pattern DISTRO_ID_PATTERN =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
+
+  private static final Hint HERMETIC_LOCK_HINT =
+      Hint.command(
+          "to use compilers and libraries from conda-forge in the next build, run",
+          "asaman",
+          "lock",
+          "--hermetic");
 
   /// Loads `system-packages.tsv` on first use.
   private static final class TableHolder {
@@ -122,53 +131,56 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
     return fromOsRelease("");
   }
 
-  /// Returns a hint on how to get a newer Rust version.
-  public Hint rustUpgradeHint(String version) {
-    return equals(CONDA_FORGE)
-        ? Hint.of(
-            "pin it with asaman lock --upgrade; if conda-forge or your mirror has no newer one, take an older release of this package")
-        : Hint.of(
-            "add --toolchain rust="
-                + version
-                + " to asaman build or asaman lock, "
-                + (distribution.equals(Optional.of(Distribution.DEBIAN))
-                    ? "apt install rustc-web cargo-web, or use rustup"
-                    : "or use rustup"));
+  /// Returns hints on how to get a newer Rust version.
+  public Hint[] rustUpgradeHints(String version) {
+    if (equals(CONDA_FORGE)) {
+      return new Hint[] {
+        RootfsProgramRunner.UPGRADE_LOCK_HINT,
+        Hint.of(
+            "if conda-forge or your mirror has no newer Rust, use an older version of the package")
+      };
+    }
+    List<Hint> hints = new ArrayList<>();
+    hints.add(
+        Hint.of("pass `--toolchain rust=" + version + "` to `asaman build` or `asaman lock`"));
+    hints.add(Hint.of("or install a newer Rust with rustup"));
+    if (distribution.equals(Optional.of(Distribution.DEBIAN))) {
+      hints.add(Hint.command("or run as root", "apt", "install", "rustc-web", "cargo-web"));
+    }
+    return hints.toArray(Hint[]::new);
   }
 
   /// Returns a hint for a build whose wheel lacks an extension module.
   public Hint missingExtensionHint(String settingsTable) {
     return equals(CONDA_FORGE)
-        ? Hint.of("set libraries or environment in " + settingsTable)
-        : Hint.of("run asaman lock --hermetic and build again");
+        ? Hint.of("set `libraries` or `environment` in " + settingsTable)
+        : HERMETIC_LOCK_HINT;
   }
 
-  /// Returns a hint on how to install a missing header, library or program.
-  public Hint installHint(Kind kind, String name) {
+  /// Returns hints on how to install a missing header, library or program.
+  public Hint[] installHints(Kind kind, String name) {
     String description = kind.describe(name);
-
-    return Hint.of(
-        distribution
-            .flatMap(distro ->
-                findPackage(distro, kind, name)
-                    .map(packageName -> distro.installCommand + packageName))
-            .map(command ->
-                "it needs "
-                    + description
-                    + (findPackage(Distribution.CONDA_FORGE, kind, name).isPresent()
-                        ? "; get it with asaman lock --hermetic, or run"
-                        : "")
-                    + ": "
-                    + command)
-            .orElse(
-                kind == Kind.PROGRAM
-                    ? "install " + description + " so that it is on PATH"
-                    : "install the development package "
-                        + (kind == Kind.HEADER ? "that has " : "of ")
-                        + description
-                        + (kind == Kind.HEADER
-                            ? "; if it is the project's own, its source distribution lacks it (MANIFEST.in)"
-                            : "")));
+    Optional<String> command =
+        distribution.flatMap(
+            distro -> findPackage(distro, kind, name).map(distro.installCommand::concat));
+    List<Hint> hints = new ArrayList<>();
+    if (command.isPresent()) {
+      hints.add(
+          Hint.command(
+              "to install " + description + ", run as root",
+              List.of(command.get().split(" ", -1))));
+      if (findCondaPackage(kind, name).isPresent()) {
+        hints.add(HERMETIC_LOCK_HINT);
+      }
+    } else if (kind == Kind.PROGRAM) {
+      hints.add(Hint.of("install " + description + " so that it is on PATH"));
+    } else if (kind == Kind.HEADER) {
+      hints.add(Hint.of("install the development package that has " + description));
+      hints.add(Hint.of("if it is the project's own header, add it to the sdist with MANIFEST.in"));
+    } else {
+      hints.add(Hint.of("install the development package of " + description));
+    }
+    return hints.toArray(Hint[]::new);
   }
 
   /// Returns the conda-forge package that provides a header, library or program.

@@ -19,10 +19,10 @@ public enum LinuxTargetPlatform {
 
   /// The hint shown when a `--hermetic` build is requested on a machine other than x86-64 Linux.
   public static final Hint BUILD_IN_CI_HINT =
-      Hint.of("let CI build the wheels: see docs/ci.md#complete-a-pull-request");
+      Hint.of("build the wheels in CI, as described in docs/ci.md#complete-a-pull-request");
 
   public static final String UNSUPPORTED_HOST_MESSAGE =
-      "hermetic builds need x86-64 Linux, and this is "
+      "hermetic builds (with locked compilers) need x86-64 Linux, but this is "
           + OperatingSystem.current()
           + " on "
           + System.getProperty("os.arch");
@@ -51,7 +51,7 @@ public enum LinuxTargetPlatform {
     return find(name)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'%s' is no platform of asaman; write %s or %s"
+                "unsupported platform '%s', expected %s or %s"
                     .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
   }
 

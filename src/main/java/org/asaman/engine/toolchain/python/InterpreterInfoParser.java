@@ -23,14 +23,14 @@ record InterpreterInfoParser(
     if (sitePackages.isAbsolute()
         || sitePackages.startsWith("..")
         || !sitePackages.equals(sitePackages.normalize())) {
-      throw new IllegalArgumentException("its packages are in " + sitePackages);
+      throw new IllegalArgumentException("invalid site-packages path '" + sitePackages + "'");
     }
     if (!text("cache_tag").matches("[A-Za-z0-9_.-]*")) {
-      throw new IllegalArgumentException("its bytecode is called " + text("cache_tag"));
+      throw new IllegalArgumentException("invalid bytecode cache tag '" + text("cache_tag") + "'");
     }
     String minorVersion = stringMap("markers").getOrDefault("python_version", "");
     if (!minorVersion.matches("[0-9]{1,3}\\.[0-9]{1,3}")) {
-      throw new IllegalArgumentException("its version is " + minorVersion);
+      throw new IllegalArgumentException("invalid Python version '" + minorVersion + "'");
     }
     return new PythonInterpreter(
         path("executable"),

@@ -22,6 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.resource.ClasspathResources;
@@ -39,7 +40,9 @@ record PythonInterpreterInspector(
     ProgramRunner programRunner,
     PythonLdLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Hint HINT = Hint.of("pass a Python 3.8 or newer with --python");
+  private static final Hint HINT = Hint.of("select a working Python 3.8 or newer with `--python`");
+  private static final String INVALID_INFO_MESSAGE =
+      "the Python interpreter reported an invalid configuration";
   private static final int EXIT_COMMAND_NOT_FOUND = 127;
   private static final int MAX_MESSAGE_LENGTH = 200;
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -84,15 +87,15 @@ record PythonInterpreterInspector(
     int major = info.at("/version/0").asInt(0);
     int minor = info.at("/version/1").asInt(0);
     if (major != 3 || minor < 8) {
-      throw interpreterError(
-          "is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
+      throw interpreterError("Python " + major + "." + minor + " is not supported");
     }
     try {
       return new InterpreterInfoParser(info, programRunner, fileCache).parse();
     } catch (IOException e) {
-      throw interpreterError("its files cannot be read (" + ProblemFormatter.describe(e) + ")");
+      throw interpreterError(
+          "failed to read the Python interpreter's files", ProblemFormatter.describe(e));
     } catch (IllegalArgumentException e) {
-      throw interpreterError("gives impossible facts about itself (" + e.getMessage() + ")");
+      throw interpreterError(INVALID_INFO_MESSAGE, String.valueOf(e.getMessage()));
     }
   }
 
@@ -141,7 +144,7 @@ record PythonInterpreterInspector(
     try {
       return Path.of(node.asString(""));
     } catch (InvalidPathException e) {
-      throw interpreterError("gives impossible facts about itself (" + e.getReason() + ")");
+      throw interpreterError(INVALID_INFO_MESSAGE, e.getReason());
     }
   }
 
@@ -192,22 +195,22 @@ record PythonInterpreterInspector(
   String listInstalledPackages() {
     ChildProcess.ProcessResult result = runScript(locate(), "installed.py");
     if (result.exitCode() != 0) {
-      throw interpreterError("cannot list its packages (" + lastLine(result.stderr()) + ")");
+      throw interpreterError("failed to list the installed packages", lastLine(result.stderr()));
     }
     return result.stdout();
   }
 
   private Path locate() {
     if (!isValidPath(pathOrName)) {
-      throw interpreterError("is not the name of an interpreter");
+      throw interpreterError("invalid name or path for a Python interpreter");
     }
     if (pathOrName.contains("/") || pathOrName.contains(File.separator)) {
       Path path = Path.of(pathOrName).toAbsolutePath();
       if (!Files.exists(programRunner.toHostPath(path))) {
-        throw interpreterError("not found");
+        throw interpreterError("Python interpreter not found");
       }
       if (!isExecutable(path)) {
-        throw interpreterError("is not an executable file");
+        throw interpreterError("the Python interpreter is not an executable file");
       }
       return path;
     }
@@ -216,7 +219,7 @@ record PythonInterpreterInspector(
         .map(Path::toAbsolutePath)
         .filter(this::isExecutable)
         .findFirst()
-        .orElseThrow(() -> interpreterError("not found on PATH"));
+        .orElseThrow(() -> interpreterError("Python interpreter not found on PATH"));
   }
 
   private static boolean isValidPath(String text) {
@@ -250,9 +253,11 @@ record PythonInterpreterInspector(
               TIMEOUT),
           List.of());
     } catch (IOException e) {
-      throw interpreterError("cannot be started (" + e.getMessage() + ")");
+      throw interpreterError(
+          "failed to start the Python interpreter", ProblemFormatter.describe(e));
     } catch (TimeoutException e) {
-      throw interpreterError("gives no answer (" + e.getMessage() + ")");
+      throw interpreterError(
+          "the Python interpreter did not respond", String.valueOf(e.getMessage()));
     }
   }
 
@@ -283,7 +288,8 @@ record PythonInterpreterInspector(
     }
     String errorLine = extractErrorLine(result);
     String details = result.exitCode() + (errorLine.isEmpty() ? "" : ": " + errorLine);
-    throw interpreterError("is not a working Python 3 (exit code " + details + ")");
+    throw interpreterError(
+        "the program is not a working Python 3 interpreter", "exit code " + details);
   }
 
   /// Picks the line of a failed program's output to show to the user. This is normally the last
@@ -307,5 +313,12 @@ record PythonInterpreterInspector(
 
   private AsamanException interpreterError(String message) {
     return new AsamanException(new Problem.BadInterpreter(pathOrName, message, HINT));
+  }
+
+  private AsamanException interpreterError(String summary, String cause) {
+    return cause.isEmpty()
+        ? interpreterError(summary)
+        : new AsamanException(
+            new Problem.BadInterpreter(pathOrName, Message.of(summary, HINT).withCause(cause)));
   }
 }

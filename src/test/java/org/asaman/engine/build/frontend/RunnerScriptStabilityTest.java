@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// `CanonicalWheelTest` and `examples/wheels.sha256`.
 class RunnerScriptStabilityTest {
   private static final String FAILURE_MESSAGE =
-      "runner.py is an input of every build: with another one each package is built anew, and two"
+      "runner.py is an input of every build: if it changes, every package is rebuilt, and two"
           + " builders with different versions of asaman no longer have equal inputs. Put what only"
           + " some builds need into variant.py.";
 

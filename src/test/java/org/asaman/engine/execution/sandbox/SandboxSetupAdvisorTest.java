@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.problem.Hint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,15 +33,15 @@ class SandboxSetupAdvisorTest {
       Files.createDirectories(fileSystemRoot.resolve(pathAndContent[0]).getParent());
       Files.writeString(fileSystemRoot.resolve(pathAndContent[0]), pathAndContent[1] + "\n");
     }
-    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix().oneLine())
+    assertThat(Hint.join(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFixes()))
         .startsWith(expectedHint);
     assertThat(
-            new SandboxSetupAdvisor(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
-                .suggestFix()
-                .oneLine())
+            Hint.join(
+                new SandboxSetupAdvisor(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
+                    .suggestFixes()))
         .endsWith("securityContext");
     Files.delete(fileSystemRoot.resolve("usr"));
-    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix().oneLine())
+    assertThat(Hint.join(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFixes()))
         .isEqualTo("install util-linux and tar");
   }
 
