@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
@@ -135,7 +134,7 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   public Hint[] rustUpgradeHints(String version) {
     if (equals(CONDA_FORGE)) {
       return new Hint[] {
-        RootfsProgramRunner.UPGRADE_LOCK_HINT,
+        Hint.of("to lock a newer Rust, run `asaman sync --upgrade` or `asaman lock --upgrade`"),
         Hint.of(
             "if conda-forge or your mirror has no newer Rust, use an older version of the package")
       };
