@@ -42,7 +42,7 @@ public record DistributionFile(
   /// @throws IllegalArgumentException if `filename` is a path or is otherwise invalid
   public DistributionFile {
     if (!isValidFileName(filename)) {
-      throw new IllegalArgumentException("'" + filename + "' is not the name of a file");
+      throw new IllegalArgumentException("invalid file name '" + filename + "'");
     }
   }
 

@@ -57,7 +57,8 @@ final class FindLinksReader {
         return listFolder(path);
       }
       if (!FileAccessTracker.isRegularFile(path)) {
-        throw AsamanException.badFile(path, "not found", Hint.of("correct --find-links"));
+        throw AsamanException.badFile(
+            path, "file or directory not found", Hint.of("check the `--find-links` path"));
       }
       if (!path.toString().matches(".*\\.html?")) {
         return List.of(DistributionFile.of(path.toUri()));
@@ -69,7 +70,7 @@ final class FindLinksReader {
         .map(IndexPageReader.Listing::files)
         .orElseThrow(() ->
             NetworkErrorClassifier.requestError(
-                location, "not found", Hint.of("correct --find-links")));
+                location, "page not found", Hint.of("check the `--find-links` URL")));
   }
 
   static List<DistributionFile> listFolder(Path folder) {

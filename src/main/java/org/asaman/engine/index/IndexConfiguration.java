@@ -21,6 +21,7 @@ import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
+import org.asaman.formats.problem.Message;
 
 /// The effective index and network settings: pip's configuration, overridden by the user's options.
 ///
@@ -36,7 +37,7 @@ public record IndexConfiguration(
     int retries,
     boolean noIndex,
     List<URI> findLinks,
-    List<String> ignoredSettingNotes,
+    List<Message> ignoredSettingNotes,
     PackageIndexSelector indexSelector,
     Keyring keyring)
     implements HttpConnectionSettings {

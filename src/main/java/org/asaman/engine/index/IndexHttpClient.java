@@ -27,6 +27,7 @@ import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -121,14 +122,15 @@ public final class IndexHttpClient {
   private <T> T getWithRetries(
       URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
-      throw NetworkErrorClassifier.requestError(url, "is not an http, https or file address");
+      throw NetworkErrorClassifier.requestError(
+          url, "invalid URL, expected an http, https or file URL");
     }
     for (int retries = 0; ; retries++) {
       try {
         return Urls.isFile(url) ? readFile(url, request) : send(url, request, authorizer);
       } catch (IOException e) {
         if (Thread.currentThread().isInterrupted()) {
-          throw new CancellationException("interrupted while asking " + Urls.redact(url));
+          throw new CancellationException("interrupted while fetching " + Urls.redact(url));
         }
         if (Urls.isFile(url)
             || !NetworkErrorClassifier.isTransient(e)
@@ -137,9 +139,11 @@ public final class IndexHttpClient {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.redact(url),
-                  NetworkErrorClassifier.describe(e, configuration.timeout())
-                      + (retries > 0 ? " (tried " + (retries + 1) + " times)" : ""),
-                  NetworkErrorClassifier.hint(e)),
+                  Message.of(
+                          "the request failed"
+                              + (retries > 0 ? " (tried " + (retries + 1) + " times)" : ""),
+                          NetworkErrorClassifier.hint(e))
+                      .withCause(NetworkErrorClassifier.describe(e, configuration.timeout()))),
               e);
         }
       }
@@ -162,8 +166,9 @@ public final class IndexHttpClient {
     if (!configuration.isSecure(url)) {
       throw NetworkErrorClassifier.requestError(
           url,
-          "is not secure, and the host is not trusted",
-          Hint.of("use https, or --trusted-host " + url.getHost()));
+          "plain HTTP is not secure, and the host is not trusted",
+          Hint.of("use an https URL"),
+          Hint.of("or, if you trust the network, pass `--trusted-host " + url.getHost() + "`"));
     }
     return requestPage(url, reader, forbiddenIsMissing);
   }
@@ -222,7 +227,8 @@ public final class IndexHttpClient {
     Path path = Urls.toPath(url);
     Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw NetworkErrorClassifier.requestError(url, "is not a regular file");
+      throw NetworkErrorClassifier.requestError(
+          url, "the path is not a regular file", Hint.of("check the path in the URL"));
     }
     try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
       return request.read(new HttpResponse(url, 200, Map.of(), body));
@@ -267,7 +273,7 @@ public final class IndexHttpClient {
         }
         if (isSignInPage) {
           throw CredentialProvider.authenticationError(
-              originalUrl, "leads to a sign-in page, so the login failed");
+              originalUrl, "authentication failed: the server returned a sign-in page");
         }
         if (!request.handlesStatus(status)) {
           if (isConfiguredIndex
@@ -277,7 +283,9 @@ public final class IndexHttpClient {
                       && isWholeIndexForbidden(originalUrl)))) {
             throw CredentialProvider.authenticationError(
                 url,
-                (sentAuthorization.isPresent() ? "refuses the login" : "needs a login")
+                (sentAuthorization.isPresent()
+                        ? "the index rejected the credentials"
+                        : "the index requires credentials")
                     + " (status "
                     + status
                     + ")");
@@ -287,8 +295,8 @@ public final class IndexHttpClient {
         return request.read(response);
       }
     }
-    throw NetworkErrorClassifier.requestError(
-        originalUrl, "redirects more than " + MAX_REDIRECTS + " times");
+    throw NetworkErrorClassifier.responseError(
+        originalUrl, "the server redirects more than " + MAX_REDIRECTS + " times");
   }
 
   /// Returns true if access is denied to the whole index, and not just to one project's page.
@@ -331,21 +339,24 @@ public final class IndexHttpClient {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw NetworkErrorClassifier.requestError(
-          from, "redirects to something that is not an address");
+      throw NetworkErrorClassifier.responseError(from, "the server redirects to an invalid URL");
     }
     if (!Urls.isValidHttpUrl(to)) {
-      throw NetworkErrorClassifier.requestError(
-          from, "redirects to something that is no web address");
+      throw NetworkErrorClassifier.responseError(
+          from, "the server's redirect is not a valid http or https URL");
     }
     if (!Urls.isLinkAllowed(from, to)) {
-      throw NetworkErrorClassifier.requestError(from, "redirects to this machine");
+      throw NetworkErrorClassifier.responseError(
+          from, "refusing to follow a remote server's redirect to this machine");
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
       throw NetworkErrorClassifier.requestError(
           from,
-          "redirects from https to http, to " + Urls.redact(to),
-          Hint.of("pass --trusted-host " + to.getHost() + " only if that host may be trusted"));
+          Message.of(
+                  "the server redirects from https to insecure http",
+                  Hint.of("ask the server's administrator to use https"),
+                  Hint.of("pass `--trusted-host " + to.getHost() + "` only if you trust that host"))
+              .withCause("the redirect leads to " + Urls.redact(to)));
     }
     return to;
   }
@@ -363,16 +374,17 @@ public final class IndexHttpClient {
       case 401, 403 ->
           throw NetworkErrorClassifier.requestError(
               url,
-              "refuses the request (status " + status + ")",
+              "the server denied access (status " + status + ")",
               Hint.of(
-                  "check the credentials: in the index's address, in the netrc file, or in pip's configuration"));
+                  "check the credentials in the index URL, your .netrc file or pip's configuration"));
       case 407 -> throw HttpProxySelector.authenticationError(url);
 
       default -> {
         if (Backoff.isRetryableStatus(status)) {
           throw new NetworkErrorClassifier.ServerBusyException(response);
         }
-        throw NetworkErrorClassifier.requestError(url, "answers with status " + status);
+        throw NetworkErrorClassifier.responseError(
+            url, "the server returned HTTP status " + status);
       }
     }
   }

@@ -24,6 +24,7 @@ import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -116,7 +117,7 @@ record IndexPageReader(
     }
     byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
     if (body.length > maxBytes) {
-      throw NetworkErrorClassifier.requestError(
+      throw NetworkErrorClassifier.responseError(
           response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB");
     }
     try {
@@ -126,7 +127,7 @@ record IndexPageReader(
       if (matcher.matches()) {
         requireSupportedVersion(matcher.group(1));
       } else if (!mediaType.equals("text/html")) {
-        throw new IllegalArgumentException("its content type is '" + mediaType + "'");
+        throw new IllegalArgumentException("unexpected content type '" + mediaType + "'");
       }
       Listing listing = parsePage(response.url(), body, mediaType, contentType, versionFilter);
       return Optional.of(
@@ -137,11 +138,13 @@ record IndexPageReader(
                       response.url(), body, mediaType, contentType, IndexPageVersionFilter.ALL),
               response));
     } catch (IllegalArgumentException | JacksonException e) {
-      String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
+      String reason = e instanceof JacksonException ? "invalid JSON" : e.getMessage();
       throw NetworkErrorClassifier.requestError(
           response.url(),
-          "is not a page of a package index: " + reason,
-          Hint.of("check the index url"));
+          Message.of(
+                  "the response is not a valid package index page",
+                  Hint.of("check the index URL, which usually ends in `/simple`"))
+              .withCause(String.valueOf(reason)));
     }
   }
 
@@ -163,8 +166,9 @@ record IndexPageReader(
       case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
       case "identity", "" -> response.body();
       default ->
-          throw NetworkErrorClassifier.requestError(
-              response.url(), "sends an unknown encoding '" + encoding + "'");
+          throw NetworkErrorClassifier.responseError(
+              response.url(),
+              "the response has an unsupported content encoding '" + encoding + "'");
     };
   }
 
@@ -174,7 +178,7 @@ record IndexPageReader(
     String major = version.replaceFirst("\\..*", "");
     if (!major.equals("1")) {
       throw new IllegalArgumentException(
-          "it is of version " + major + " of the repository API; version 1 is understood");
+          "unsupported version " + major + " of the simple repository API, expected version 1");
     }
   }
 
@@ -248,7 +252,7 @@ record IndexPageReader(
     if (WHEEL_PATH_PATTERN
         .matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25")))
         .find()) {
-      throw new IllegalArgumentException("it links to a wheel by an invalid name or address");
+      throw new IllegalArgumentException("it links to a wheel with an invalid file name or URL");
     }
   }
 
@@ -279,7 +283,7 @@ record IndexPageReader(
         }
       }
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("not JSON");
+        throw new IllegalArgumentException("invalid JSON");
       }
     }
     return page;
@@ -289,7 +293,7 @@ record IndexPageReader(
     JsonNode json = readFilteredTree(body, versionFilter);
     requireSupportedVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {
-      throw new IllegalArgumentException("it lists no files");
+      throw new IllegalArgumentException("the `files` list is missing");
     }
     return new Listing(
         json.path("files").valueStream().flatMap(entry -> parseJsonEntry(pageUrl, entry)).toList(),
@@ -319,7 +323,7 @@ record IndexPageReader(
       // pip takes the file name from the entry's "url" field, but uv takes it from the "filename"
       // field. Reject the whole page if the two names differ.
       throw new IllegalArgumentException(
-          "it lists " + name.get() + " at " + Urls.redact(url.get()));
+          "the file name " + name.get() + " does not match its URL " + Urls.redact(url.get()));
     }
     return Stream.of(
         new DistributionFile(

@@ -16,6 +16,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
@@ -30,7 +31,8 @@ import org.asaman.formats.requirements.Release;
 /// notice files that have been deleted.
 public final class LockedDistributionVerifier {
   private static final Hint INDEX_HINT =
-      Hint.of("name the index or folder that has it with --index-url or --find-links");
+      Hint.of(
+          "if the file comes from elsewhere, pass that location with `--index-url` or `--find-links`");
 
   /// A placeholder for the index URL in a cache key. Such a cache entry means "this file was found
   /// on some index". Runs with `--no-index` rely on these entries, because they cannot query an
@@ -73,10 +75,11 @@ public final class LockedDistributionVerifier {
     }
 
     AsamanException notListedError() {
-      return pinFile.invalidPin(
-          "the index lacks the %s %s with sha256 %s"
-              .formatted(isWheel() ? "wheel" : "source distribution", filename, digest.hash()),
-          INDEX_HINT);
+      return new AsamanException(
+          new Problem.InvalidPin(
+              pinFile,
+              Message.of("the index does not list the locked file " + filename, INDEX_HINT)
+                  .withCause("no match for sha256:" + digest.hash())));
     }
   }
 
@@ -270,16 +273,23 @@ public final class LockedDistributionVerifier {
     listener.onEvent(new ProgressEvent.UncacheableRun());
     if (!indexUnreachable.get() && !index.isIndexDisabled()) {
       listener.warn(
-          "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
-              .formatted(
-                  pin.pinFile().path(),
-                  pin.release().displayName(),
-                  pin.filename(),
-                  pin.release().name()));
+          Message.of(
+                  "cannot confirm the locked file " + pin.filename(),
+                  Hint.of("if the release was deleted from the index, find out why"),
+                  Hint.of(
+                      "then run `asaman sync --upgrade %1$s` or `asaman lock --upgrade %1$s`"
+                          .formatted(pin.release().name())))
+              .at(pin.pinFile().path())
+              .withCause("the index does not list " + pin.release().displayName()));
     } else if (!hasWarned.getAndSet(true)) {
       listener.warn(
-          "%s: no index confirms its files, such as %s; to check them, build once with your index"
-              .formatted(pin.pinFile().path(), pin.filename()));
+          Message.of(
+                  "cannot confirm that the locked files are on the index",
+                  Hint.of("to check them, build once with access to your index"))
+              .at(pin.pinFile().path())
+              .withCause(
+                  index.isIndexDisabled() ? "`--no-index` is set" : "a request to the index failed")
+              .withDetail("first unconfirmed file: " + pin.filename()));
     }
   }
 }

@@ -14,6 +14,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -37,8 +38,10 @@ public final class LoopbackServer implements AutoCloseable {
       throw new AsamanException(
           new Problem.BadTool(
               resolverName,
-              "needs a port on the loopback address (" + ProblemFormatter.describe(e) + ")",
-              Hint.of("allow local connections")),
+              Message.of(
+                      "failed to open a port on 127.0.0.1 for resolving dependencies",
+                      Hint.of("allow localhost connections in your firewall or container"))
+                  .withCause(ProblemFormatter.describe(e))),
           e);
     }
     server.createContext(

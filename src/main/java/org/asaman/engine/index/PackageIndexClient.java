@@ -311,7 +311,9 @@ public final class PackageIndexClient {
   Digest download(DistributionFile file, List<Hash> expectedHashes, Path target) {
     if (offlineLocation.isPresent()) {
       throw AsamanException.notFound(
-          file.filename(), offlineLocation.get(), Hint.of("run asaman bundle again"));
+          file.filename(),
+          offlineLocation.get(),
+          Hint.of("create the bundle again with `asaman bundle`"));
     }
     try (ResumableDownload download =
         new ResumableDownload(file, expectedHashes, target, downloadListener)) {
@@ -365,6 +367,7 @@ public final class PackageIndexClient {
     }
   }
 
+  /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
   private static AsamanException withNotFoundHint(AsamanException cause) {
     return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _)
         ? new AsamanException(
@@ -490,7 +493,7 @@ public final class PackageIndexClient {
       for (; bytesRead >= 0; bytesRead = in.read(buffer)) {
         size += bytesRead;
         if (size > maxBytes) {
-          throw new IOException("more came than the index states");
+          throw new IOException("the file is larger than the index states");
         }
         out.write(buffer, 0, bytesRead);
         fileOut.write(buffer, 0, bytesRead);
@@ -599,7 +602,7 @@ public final class PackageIndexClient {
 
   private List<DistributionFile> fetchFromLaterIndexes(IndexProjectPage firstPage) {
     return indexesFor(firstPage.name()).stream()
-        .dropWhile(index -> !firstPage.location().equals("in " + index))
+        .dropWhile(index -> firstPage.index().filter(index::equalsIgnoringCredentials).isEmpty())
         .skip(1)
         .flatMap(index -> fetchFromFirstIndex(firstPage.name(), List.of(index)).stream())
         .flatMap(page -> page.files().stream())
@@ -632,7 +635,7 @@ public final class PackageIndexClient {
         if (files.isEmpty()) {
           continue;
         }
-        return Optional.of(new IndexProjectPage(name, "in " + index, files, Optional.empty()));
+        return Optional.of(IndexProjectPage.servedBy(index, name, files, Optional.empty()));
       }
       Optional<IndexPageReader.Listing> page = fetchPage(index, name, Map.of());
       if (page.isPresent()) {
@@ -657,7 +660,7 @@ public final class PackageIndexClient {
   private IndexProjectPage saveHeadersAndCreatePage(
       IndexUrl index, ProjectName name, IndexPageReader.Listing listing) {
     conditionalHeaders.put(name, listing.revalidationHeaders());
-    return new IndexProjectPage(name, "in " + index, listing.files(), listing.status());
+    return IndexProjectPage.servedBy(index, name, listing.files(), listing.status());
   }
 
   private List<IndexUrl> indexesFor(ProjectName name) {

@@ -23,6 +23,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -183,7 +184,10 @@ public final class PipConfiguration {
         /* noIndex= */ false,
         List.of(),
         settings.isEnabled("no-index")
-            ? List.of("pip's configured no-index is not used; pass --no-index to use it")
+            ? List.of(
+                Message.of(
+                    "ignoring `no-index` in pip's configuration",
+                    Hint.of("to use no index, pass `--no-index`")))
             : List.of(),
         PackageIndexSelector.NONE,
         Keyring.NONE);
@@ -195,8 +199,10 @@ public final class PipConfiguration {
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "pip's configuration: " + e.getMessage(),
-              Hint.of("correct index-url or extra-index-url")),
+              Message.of(
+                      "invalid index URL in pip's configuration",
+                      Hint.of("correct `index-url` or `extra-index-url` (see `pip config debug`)"))
+                  .withCause(String.valueOf(e.getMessage()))),
           e);
     }
   }

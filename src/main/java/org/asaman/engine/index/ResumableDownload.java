@@ -115,7 +115,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     if (response.status() != 206 || !resumesDownload(response)) {
       restart();
       if (response.status() != 200) {
-        throw new IOException("no useful answer to a request for the rest");
+        throw new IOException("the server failed to resume the download");
       }
     }
     strongEtag = response.header("ETag").filter(tag -> STRONG_ETAG_PATTERN.matcher(tag).matches());
@@ -124,6 +124,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return null;
   }
 
+  /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
   static AsamanException notFoundError(DistributionFile file, URI url) {
     return AsamanException.notFound(
         file.filename(),
@@ -161,8 +162,8 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     for (int count; (count = response.body().read(buffer)) >= 0; ) {
       if (bytesWritten + count > sizeLimit) {
         tooLarge = true;
-        throw NetworkErrorClassifier.requestError(
-            response.url(), "sends more than the " + sizeLimit + " bytes that are expected");
+        throw NetworkErrorClassifier.responseError(
+            response.url(), "the download is larger than the expected " + sizeLimit + " bytes");
       }
       if (totalBytes >= PROGRESS_STEP_BYTES
           && (bytesWritten == 0
@@ -175,7 +176,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
       write(buffer, count);
     }
     if (file.size().isPresent() && bytesWritten < sizeLimit) {
-      throw new EOFException(bytesWritten + " of " + sizeLimit + " bytes were sent");
+      throw new EOFException("received only " + bytesWritten + " of " + sizeLimit + " bytes");
     }
   }
 
@@ -218,6 +219,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
   /// Runs a local file operation. A failure is reported as a disk error, so that it is neither
   /// blamed on the server nor retried.
   private void runDiskOperation(IORunnable action) {
-    ExceptionTranslator.write(target, Hint.of("check the disk"), action);
+    ExceptionTranslator.write(
+        target, Hint.of("check the directory's permissions and the free disk space"), action);
   }
 }

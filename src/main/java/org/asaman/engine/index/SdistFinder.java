@@ -133,7 +133,7 @@ public record SdistFinder(PackageIndexClient index) {
             AsamanException.notFound(
                 project.value(),
                 index.describeLocations(),
-                Hint.of("check its name and which index is configured")));
+                Hint.of("check the package name and the index URL")));
   }
 
   private static List<SdistCandidate> findSdists(
@@ -190,7 +190,7 @@ public record SdistFinder(PackageIndexClient index) {
 
   /// Returns a hint that suggests `--only-binary` for a package that cannot be built.
   public static Hint onlyBinaryHint(String project) {
-    return Hint.of("take the published wheel with --only-binary " + project);
+    return Hint.of("to use the published wheel instead, pass `--only-binary " + project + "`");
   }
 
   /// Returns an error that explains why no sdist was found for a pinned version. Either the version
@@ -208,11 +208,10 @@ public record SdistFinder(PackageIndexClient index) {
             .toList();
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
-          ? new Problem.NotFound(subject, page.location(), Hint.of("check the version"))
+          ? new Problem.NotFound(
+              subject, page.location(), Hint.of("check the version and the index URL"))
           : Problem.NotFound.missingSdist(
-              subject,
-              page.location(),
-              Hint.of("it has only wheels; " + onlyBinaryHint(page.name().value()).oneLine()));
+              subject, page.location(), onlyBinaryHint(page.name().value()));
     }
     List<String> allowedWheels =
         wheels.stream()
@@ -226,15 +225,13 @@ public record SdistFinder(PackageIndexClient index) {
             allowedHashes.stream().map(Hash::toString).toList(),
             String.join(", ", bestSdist.hashes().stream().map(Hash::toString).toList()))
         : Problem.NotFound.missingSdist(
-            subject + " with a listed hash",
-            page.location(),
-            Hint.of(
-                "only wheels are listed ("
-                    + joinTruncated(allowedWheels.stream())
-                    + "); list the hash of "
-                    + bestSdist.filename()
-                    + " too, or "
-                    + onlyBinaryHint(page.name().value()).oneLine()));
+            subject,
+            page.location()
+                + " (your hashes match only "
+                + joinTruncated(allowedWheels.stream())
+                + ")",
+            Hint.of("add the hash of " + bestSdist.filename() + " to the requirement"),
+            onlyBinaryHint(page.name().value()));
   }
 
   private static Problem explainNoMatch(
@@ -250,9 +247,10 @@ public record SdistFinder(PackageIndexClient index) {
         List.of(
             candidates.isEmpty()
                 ? Hint.of(
-                    "there is none that this interpreter may use; if it has wheels, "
-                        + onlyBinaryHint(page.name().value()).oneLine())
-                : Hint.of("there are " + joinTruncated(versions))),
+                    "try another Python version or, if it has wheels, pass `--only-binary "
+                        + page.name().value()
+                        + "`")
+                : Hint.of("require a version that has an sdist: " + joinTruncated(versions))),
         Optional.of(
             new Problem.NotFound.Sdist(
                 (page.name().value() + " " + specifier).strip(), /* isUnlisted= */ false)));

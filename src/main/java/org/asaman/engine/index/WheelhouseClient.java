@@ -19,6 +19,7 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
@@ -209,7 +210,7 @@ public final class WheelhouseClient {
         result =
             new Miss(
                 MissReason.REQUEST_FAILED,
-                "it lists the wheel, but its link gives status 404; only files below this address get its token");
+                "the wheel's link returned status 404 (the token is sent only below this URL)");
       }
     }
     return result;
@@ -229,7 +230,8 @@ public final class WheelhouseClient {
     Optional<Path> folder =
         PackageIndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw NetworkErrorClassifier.requestError(baseUrl, "is no folder");
+      throw NetworkErrorClassifier.requestError(
+          baseUrl, "the directory does not exist", Hint.of("check the path"));
     }
     return folder
         .map(FindLinksReader::listFolder)
@@ -291,18 +293,21 @@ public final class WheelhouseClient {
             case Problem.HashMismatch _ ->
                 new Miss(
                     MissReason.HASH_MISMATCH,
-                    GitLfsPointerDetector.isPointer(target) ? "it has a pointer of Git LFS" : "");
+                    GitLfsPointerDetector.isPointer(target)
+                        ? "the file is a Git LFS pointer, not the wheel"
+                        : "");
             case Problem.IndexFailed _ when download.isTooLarge() -> Miss.HASH_MISMATCH;
             // Treat 403 as "not found", because storage services such as S3 send it for a missing
             // file.
             case Problem.IndexFailed _ when download.lastStatus() == 403 ->
-                new Miss(MissReason.ABSENT, "status 403, so the file is missing, or no login");
+                new Miss(
+                    MissReason.ABSENT, "the file is missing or requires credentials (status 403)");
             case Problem.IndexFailed _ when download.lastStatus() == 401 ->
                 new Miss(
                     MissReason.UNAUTHORIZED,
                     Urls.isHttps(url)
                         ? ""
-                        : "over plain HTTP, only a --trusted-host gets a stored login");
+                        : "stored credentials are sent over plain HTTP only to a `--trusted-host`");
             case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
                 throw e;
             case Problem.IndexFailed failure ->

@@ -195,7 +195,12 @@ public final class RequirementsLockfileGenerator {
                     Problem.NotFound.missingSdist(
                         tool.displayName(),
                         "on the index",
-                        Hint.of("use its wheel with --allow-binary " + tool.name()))))
+                        plan.config()
+                            .settingsFile()
+                            .globalHint(
+                                "to use its published wheel",
+                                "allow-binary",
+                                List.of(tool.name().value())))))
             .toList());
     return List.copyOf(unpinnedTools.values());
   }
@@ -212,8 +217,10 @@ public final class RequirementsLockfileGenerator {
     boolean isFromProject = requirement(tool).isFromProject();
     throwUsageIf(
         isFromProject && plan.fromSource(),
-        "--build-deps=source cannot pin the source of " + tool.name(),
-        Hint.of("leave that option out"));
+        "`--build-deps=source` cannot lock "
+            + tool.name()
+            + ", a build dependency in a local directory",
+        Hint.of("pass `--build-deps=binary` instead"));
     return !isFromProject;
   }
 

@@ -121,7 +121,7 @@ public record BuildLockStalenessReport(
         .ifPresent(configuredOptions ->
             report.addDifference(
                 Reason.LOCK_OPTIONS,
-                "it is for " + lockOptions + "; you chose " + configuredOptions));
+                "it is for " + lockOptions + ", but you selected " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       report.compareConfiguredToolchain(input.config());
     }
@@ -189,10 +189,11 @@ public record BuildLockStalenessReport(
             lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
       report.addDifference(
-          Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
+          Reason.PYTHON, "it is for " + lock.interpreter() + ", but this is " + python);
     }
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
-      report.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
+      report.addDifference(
+          Reason.TOOLCHAIN, "it locks a different toolchain (compilers) than you requested");
     }
     return report;
   }
@@ -206,9 +207,13 @@ public record BuildLockStalenessReport(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
                 AsamanException.badFile(
-                    config.file(), reason, Hint.of("correct the setting 'toolchain'")));
+                    config.file(),
+                    Message.of(
+                            "invalid `toolchain` setting",
+                            Hint.of("correct it, as in `toolchain = \"gcc=14\"`"))
+                        .withCause(reason)));
     if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
-      addDifference(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
+      addDifference(Reason.TOOLCHAIN, "its compilers do not match your `toolchain` setting");
     }
   }
 
@@ -227,7 +232,7 @@ public record BuildLockStalenessReport(
                 () ->
                     addDifference(
                         Reason.PUBLISHED_WHEELS,
-                        "it lacks the published wheel of " + line.target()));
+                        "it is missing the published wheel of " + line.target()));
         continue;
       }
       List<LockedPackage> candidates =
@@ -250,7 +255,7 @@ public record BuildLockStalenessReport(
                 || input.lines().stream().anyMatch(entry::matchesName);
         addDifference(
             isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
-            entry.release().displayName() + " is locked, and no line asks for it");
+            entry.release().displayName() + " is locked, but is not in the selected requirements");
       }
     }
     lock.publishedWheels().stream()
@@ -258,7 +263,9 @@ public record BuildLockStalenessReport(
         .forEach(wheel ->
             addDifference(
                 Reason.PUBLISHED_WHEELS,
-                "it takes the published " + wheel.filename() + ", and you did not choose that"));
+                "it locks the published "
+                    + wheel.filename()
+                    + ", which `only-binary` does not select"));
   }
 
   private static String describeMismatch(List<LockedPackage> candidates, RequirementLine line) {
@@ -267,8 +274,8 @@ public record BuildLockStalenessReport(
     }
     Release release = candidates.getFirst().release();
     return line.target().allows(release.version())
-        ? release.displayName() + " is locked with another sdist than the requirements name"
-        : release.displayName() + " is locked, and " + line.target() + " is asked for";
+        ? release.displayName() + " is locked with a different sdist than your requirements specify"
+        : release.displayName() + " is locked, but " + line.target() + " is required";
   }
 
   /// Compares a package's locked settings and build tools with the current configuration.
@@ -315,7 +322,7 @@ public record BuildLockStalenessReport(
       addDifference(
           Reason.TOOL_SOURCE,
           entry,
-          "it takes the wheel of the build tool %s, which '%s' in your settings does not name"
+          "it locks a wheel of the build dependency %s, which is not in your `%s` setting"
               .formatted(tool.release().displayName(), isSeed ? "seed" : "allow-binary"));
     }
   }
@@ -329,7 +336,7 @@ public record BuildLockStalenessReport(
       addDifference(
           Reason.INSTALLER_SETTINGS,
           entry,
-          "the settings of your installer changed ("
+          "your pip or uv build settings changed ("
               + LockedSettingsTamperCheck.describeChanges(
                   entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
@@ -337,7 +344,10 @@ public record BuildLockStalenessReport(
     if (settings.cutoff().isPresent()
         && entry.cutoff().isPresent()
         && !settings.cutoff().equals(entry.cutoff())) {
-      addDifference(Reason.CUTOFF_DATE, entry, "its build tools are of another date");
+      addDifference(
+          Reason.CUTOFF_DATE,
+          entry,
+          "its build dependencies were locked with another `--exclude-newer` date");
     }
     entry.buildRequirements().stream()
         .filter(tool ->
@@ -347,18 +357,17 @@ public record BuildLockStalenessReport(
             addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
-                "it takes the wheel of the build tool "
+                "it locks a wheel of the build dependency "
                     + tool.displayName()
-                    + ", which your settings build from source"));
+                    + ", which you build from source"));
     entry.buildRequirements().stream()
         .filter(tool -> hasSourceChanged(lock.requirement(tool), installer))
         .forEach(tool ->
             addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
-                "its build tool "
-                    + tool.displayName()
-                    + " is not the one that your project names"));
+                "your project now has another source for the build dependency "
+                    + tool.displayName()));
   }
 
   /// Returns true if a build tool's source has changed since locking. For example, the tool came
@@ -396,8 +405,9 @@ public record BuildLockStalenessReport(
         .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)
         .map(difference ->
             Message.of(
-                file + " decides, though " + difference.message(),
-                Hint.of("to apply them, run asaman lock")))
+                    "using the outdated build settings in " + file,
+                    Hint.of("to apply your current settings, run `asaman lock`"))
+                .withCause(difference.message()))
         .distinct();
   }
 }

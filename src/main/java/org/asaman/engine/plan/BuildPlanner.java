@@ -38,6 +38,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.PipedInputBuffer;
@@ -304,7 +306,10 @@ public record BuildPlanner(
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sdists().size()) {
       listener.warn(
-          "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file");
+          Message.of(
+                  "other machines may build different wheels",
+                  Hint.of("list the packages in a requirements file, and build that file"))
+              .withCause("build dependencies are not locked for an sdist argument or piped input"));
     }
     locks.keySet().removeIf(Files::exists);
     return locks;
@@ -340,30 +345,36 @@ public record BuildPlanner(
                       .flatMap(line -> line.project().stream()))
               .filter(name -> !lockedNames.contains(name))
               .collect(Collectors.toSet());
-      Stream.concat(
-              config.packageEntries().stream()
-                  .filter(entry ->
-                      !unlockedNames.contains(entry.name())
-                          && lockedReleases.stream()
-                              .noneMatch(
-                                  release -> entry.appliesTo(release.name(), release.version())))
-                  .map(entry -> entry.name().value() + entry.versions()),
-              config.onlyBinary().stream()
-                  .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
-                  .map(ProjectName::value))
-          .forEach(packageSpec ->
-              listener.warn(
-                  config.file()
-                      + ": the settings for "
-                      + packageSpec
-                      + " apply to no locked version; correct or remove them"));
+      List<String> unusedSpecs =
+          Stream.concat(
+                  config.packageEntries().stream()
+                      .filter(entry ->
+                          !unlockedNames.contains(entry.name())
+                              && lockedReleases.stream()
+                                  .noneMatch(release ->
+                                      entry.appliesTo(release.name(), release.version())))
+                      .map(entry -> entry.name().value() + entry.versions()),
+                  config.onlyBinary().stream()
+                      .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
+                      .map(ProjectName::value))
+              .toList();
+      if (!unusedSpecs.isEmpty()) {
+        listener.warn(
+            Message.of(
+                    "the settings for these packages apply to no locked version",
+                    Hint.of("correct the name or version, or remove the settings"))
+                .at(config.file())
+                .withDetails(unusedSpecs));
+      }
     }
   }
 
   /// Warns about `--sandbox none`. Hermetic builds get no warning, because they reject that option.
   public static void warnIfUnsandboxed(BuildRequest request, ProgressListener listener) {
     if (request.sandbox() == SandboxKind.NONE && !request.settings().toolchain().hermetic()) {
-      listener.warn("without a sandbox, builds can read and change all your files");
+      listener.warn(
+          "without a sandbox, builds can read and change all your files",
+          Hint.of("remove `--sandbox none` unless you trust every package"));
     }
   }
 
@@ -430,12 +441,11 @@ public record BuildPlanner(
     BuildPlan condaClientPlan = planForCondaClient(request);
     if (toolchain.spec().rules() == HermeticBuildRules.FIRST) {
       listener.note(
-          "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
-              + Stream.concat(request.requirements().stream(), request.projects().stream())
-                  .findFirst()
-                  .map(path -> path + " ")
-                  .orElse("")
-              + "--upgrade");
+          Message.of(
+              "the build lock uses asaman's older build defaults, so its wheels stay the same",
+              toolchainPlanner(request)
+                  .upgradeHint(
+                      "to get hardened wheels with license files and the current defaults, run")));
     }
     return systemFactory.openPinned(condaClientPlan, toolchain, cachePolicy);
   }
@@ -529,10 +539,17 @@ public record BuildPlanner(
       return;
     }
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));
-    plan.request().packages().onlyBinary().stream()
-        .filter(name ->
-            inputs.stream()
-                .allMatch(input -> input.installer().findRequirement(name.name()).isEmpty()))
-        .forEach(name -> listener.warn("--only-binary " + name + ": no line has this project"));
+    List<String> unusedNames =
+        plan.request().packages().onlyBinary().stream()
+            .filter(name ->
+                inputs.stream()
+                    .allMatch(input -> input.installer().findRequirement(name.name()).isEmpty()))
+            .map(Object::toString)
+            .toList();
+    if (!unusedNames.isEmpty()) {
+      listener.warn(
+          "`--only-binary` matches no requirement: " + String.join(", ", unusedNames),
+          Hint.of("check the spelling, or remove the option"));
+    }
   }
 }

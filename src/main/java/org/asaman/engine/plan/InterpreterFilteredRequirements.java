@@ -12,6 +12,7 @@ import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -55,8 +56,11 @@ public record InterpreterFilteredRequirements(
     if (isPatched(line)) {
       throw AsamanException.badFile(
           config.file(),
-          "has a patch for " + line.project().orElseThrow() + ", whose published wheel is taken",
-          Hint.of("remove the patch, or take the package out of only-binary"));
+          Message.of(
+                  "cannot apply the patch for " + line.project().orElseThrow(),
+                  Hint.of("remove the patch, or remove the package from `only-binary`"))
+              .withCause(
+                  "`only-binary` selects its published wheel, so it is not built from source"));
     }
     return true;
   }

@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
@@ -13,6 +14,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Plans the build of a local project folder. Checks that the project's build lock matches the
 /// current Python and build options.
@@ -47,8 +49,8 @@ record LocalProjectBuildPlanner(
       if (lockRequiredBy.isPresent()) {
         throw AsamanException.badFile(
             file,
-            "not found, and " + lockRequiredBy.get() + " needs it",
-            Hint.of("make it with asaman lock " + folder));
+            "the build lock is missing, but `" + lockRequiredBy.get() + "` requires it",
+            Hint.command("to create it, run", "asaman", "lock", folder));
       }
       return LocalProjectBuildPlan.unlocked(folder, installer);
     }
@@ -59,13 +61,18 @@ record LocalProjectBuildPlanner(
                 .cutoff()
                 .filter(cutoff -> !cutoff.instant().equals(lockedCutoff.get().instant()))
                 .isPresent(),
-        "--exclude-newer has no effect with the lock file " + file,
-        Hint.of("use it with asaman lock " + folder));
+        "`--exclude-newer` has no effect on the versions locked in " + file,
+        Hint.of("remove the option, or pass it to `asaman lock` instead"));
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
       throw AsamanException.badFile(
           file,
-          "does not pin this toolchain",
-          Hint.of("run asaman lock " + folder + " " + settings.toolchain().toCommandLine()));
+          "the build lock does not have the requested toolchain (compilers)",
+          Hint.command(
+              "to lock it, run",
+              Stream.concat(
+                      Stream.of("asaman", "lock", folder.toString()),
+                      settings.toolchain().toArguments().stream())
+                  .toList()));
     }
     LocalProjectBuildPlan plan =
         new LocalProjectBuildPlan(
@@ -75,7 +82,7 @@ record LocalProjectBuildPlanner(
             Optional.of(lockedCutoff.orElse(ExcludeNewerCutoff.today(Instant.now()))),
             strict);
     if (plan.lock().isPresent()) {
-      listener.note("using the build tools pinned in " + file);
+      listener.verbose("using the build dependencies locked in " + file);
       lock.pythonMismatchWarning(file, python).ifPresent(listener::warn);
       BuildLockStalenessReport staleness = BuildLockStalenessReport.of(plan, python, settings);
       staleness.requireUsable(lockFile.file());
@@ -84,10 +91,11 @@ record LocalProjectBuildPlanner(
       throw AsamanException.staleLock(lockFile.file(), "it is for " + lock.interpreter());
     } else {
       listener.warn(
-          file
-              + " is for "
-              + lock.interpreter()
-              + "; this Python gets the build tools of its date, without its hashes");
+          Message.of(
+                  "not using the versions and hashes locked in " + file,
+                  Hint.of("to use them, select the locked Python with `--python`"))
+              .withCause("the file is for " + lock.interpreter())
+              .withDetail("build dependencies are resolved again, as of the lock's date"));
     }
     return plan;
   }

@@ -81,8 +81,8 @@ public record LockfileUpdatePlan(
       LockUpdateOptions updateOptions) {
     throwUsageIf(
         updateOptions.buildDeps().equals(Optional.of(BuildDepsInstallMode.SOURCE)),
-        "--build-deps=source is for requirements files",
-        Hint.of("leave it out for a project"));
+        "`--build-deps=source` works only with requirements files",
+        Hint.of("to lock a project directory, remove the option"));
     Optional<BuildLock> oldLock =
         updateOptions.isUpgrade()
             ? Optional.empty()

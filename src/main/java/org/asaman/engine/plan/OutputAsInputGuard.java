@@ -48,8 +48,8 @@ public record OutputAsInputGuard(Path outputFolder, List<RequirementLine> lines)
     }
     throwUsageIf(
         options.index().filter(mainIndex -> contains(mainIndex.url())).isPresent(),
-        "the index lies in " + outputFolder + ", which must supply no input",
-        Hint.of("move it to another folder"));
+        "the package index must not be inside the output directory " + outputFolder,
+        Hint.of("move the index to another directory"));
     return new PackageIndexOptions(
         options.index(),
         options.extraIndexes().stream().filter(extraIndex -> !contains(extraIndex.url())).toList(),

@@ -31,6 +31,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -262,7 +263,7 @@ public final class ParsedProjectFileCache {
           new Problem.BadFile(
               path.toString(),
               unhashedCount
-                  + (unhashedCount == 1 ? " line has" : " lines have")
+                  + (unhashedCount == 1 ? " requirement has" : " requirements have")
                   + " no hash ("
                   + ProblemFormatter.abbreviateList(
                       lines.stream()
@@ -271,12 +272,19 @@ public final class ParsedProjectFileCache {
                           .toList(),
                       3)
                   + ")",
-              Hint.of(
-                  (isLockFile
-                          ? "lock from an index that states hashes"
-                          : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
-                              .formatted(sourceFile, stem))
-                      + ", or pass --no-hash to trust the index")));
+              isLockFile
+                  ? Hint.of("create the lock file again from an index that provides hashes")
+                  : Hint.command(
+                      "to add hashes, run",
+                      "uv",
+                      "pip",
+                      "compile",
+                      "--universal",
+                      "--generate-hashes",
+                      sourceFile,
+                      "-o",
+                      stem + ".txt"),
+              Hint.of("or pass `--no-hash` to trust the index")));
     }
     lines.forEach(line ->
         line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
@@ -302,11 +310,16 @@ public final class ParsedProjectFileCache {
           && !earlierLine.index().equals(line.index())
           && !earlierLine.hashes().equals(line.hashes())) {
         problems.add(
-            line.origin()
-                .problem(
-                    line.target()
-                        + " also comes from another index, with other files, and both wheels would have one name",
-                    Hint.of("take it from one index, or sync only one of those extras or groups")));
+            new Problem.InvalidInput(
+                line.origin().file(),
+                line.origin().line(),
+                0,
+                Message.of(
+                        "cannot build " + line.target() + " from two indexes",
+                        Hint.of(
+                            "use one index for it, or select only one of the extras or groups that need it"))
+                    .withCause(
+                        "the indexes have different files, but both wheels would get the same name")));
       }
     }
     return problems;
@@ -334,11 +347,11 @@ public final class ParsedProjectFileCache {
                   line.origin().line(),
                   0,
                   requirement
-                      + " contradicts "
+                      + " conflicts with "
                       + earlierRequirement
-                      + " in line "
+                      + " on line "
                       + earlierLine.origin().line(),
-                  Hint.of("keep one of them")));
+                  Hint.of("remove one of the two requirements")));
         }
       }
     }

@@ -12,7 +12,10 @@ import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
 
 /// Says where the versions of a package's build tools, compilers and libraries come from, such as a
 /// lock file.
@@ -40,11 +43,18 @@ public sealed interface PinnedVersionsOrigin {
     public void requireLockedPython(PythonInterpreter installedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(installedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
-        throw pinFile.invalidPin("it names " + lock.interpreter() + ", but pins " + actualPython);
+        throw new AsamanException(
+            new Problem.InvalidPin(
+                pinFile,
+                Message.of("the build lock names two different Pythons")
+                    .withDetail("`interpreter`: " + lock.interpreter())
+                    .withDetail("`toolchain`: " + actualPython)));
       }
       if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
         throw pinFile.invalidPin(
-            entry.release().displayName() + ": its pins replace the Python of all builds");
+            "the entry for "
+                + entry.release().displayName()
+                + " must not lock a Python of its own");
       }
     }
   }

@@ -14,6 +14,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -56,10 +57,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
         candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
-          "the published " + wheel.filename() + " does not fit Python " + lock.target(),
+          "the locked wheel " + wheel.filename() + " is incompatible with Python " + lock.target(),
           Hint.onlyIf(
               lock.hermeticToolchain().isEmpty(),
-              "verify on the kind of system that made this lock"));
+              "verify on the platform where this file was created"));
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireFilenameMatchesIndex(file, release, index.get());
@@ -78,7 +79,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
       throw new AsamanException(
           new Problem.StaleLock(
               file,
-              "it takes the published %s, but %s fits better"
+              "it locks %s, but %s is a better match"
                   .formatted(
                       wheel.filename(),
                       selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
@@ -100,10 +101,11 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {
-      throw file.invalidPin(
-          wheel.filename()
-              + " is not a wheel of your index, which has this hash for "
-              + filenames.getFirst());
+      throw new AsamanException(
+          new Problem.InvalidPin(
+              file,
+              Message.of("the locked wheel " + wheel.filename() + " does not match the index")
+                  .withCause("the index lists its hash for " + filenames.getFirst())));
     }
   }
 

@@ -83,8 +83,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             .filter(request -> !request.accepts(python))
             .forEach(request ->
                 listener.warn(
-                    "%s asks for %s, and this run is for Python %s; choose with --python"
-                        .formatted(request.file(), request.displayName(), python.name().minor()))));
+                    "%s requests %s, but this run uses Python %s"
+                        .formatted(request.file(), request.displayName(), python.name().minor()),
+                    Hint.of("to select a version, pass `--python`"))));
     return selectedPython;
   }
 
@@ -96,8 +97,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .orElseThrow(() ->
             AsamanException.badFile(
                 request.file(),
-                "asks for " + request.displayName() + ", which was not found",
-                Hint.of("install it, or name an interpreter with --python")));
+                "no interpreter found for the requested " + request.displayName(),
+                Hint.of("install it, or select an interpreter with `--python`")));
   }
 
   /// Returns the Python versions that the project asks for, highest priority first.
@@ -132,7 +133,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                     requests::add,
                     () ->
                         listener.warn(
-                            file + " names no version and is ignored; choose with --python")));
+                            "ignoring " + file + ", which has no Python version",
+                            Hint.of("to select a version, pass `--python`"))));
     return PackageManager.UV.isProjectLock(input) ? requests.reversed() : requests;
   }
 

@@ -25,6 +25,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -54,7 +55,8 @@ record RequirementsFileBuildPlanner(
     boolean isLockIgnored = !request.settings().isolation();
     Optional<BuildLock> lock = isLockIgnored ? Optional.empty() : selectLock(file);
     if (isLockIgnored && Files.exists(file)) {
-      listener.note(file + " is not used: --no-isolation installs nothing");
+      listener.note(
+          "ignoring " + file + ", because `--no-isolation` installs no build dependencies");
     }
     if (!request.packages().isSynced()) {
       reportUnusedSettings(lock, listener);
@@ -80,8 +82,8 @@ record RequirementsFileBuildPlanner(
       if (request.lockRequiredBy().isPresent()) {
         throw AsamanException.badFile(
             file,
-            "not found, and " + request.lockRequiredBy().get() + " needs it",
-            Hint.of("make it with " + lockCommand()));
+            "the build lock is missing, but `" + request.lockRequiredBy().get() + "` requires it",
+            lockHint("to create it, run", List.of()));
       }
       linesToBuild.forEach(line ->
           packages.add(
@@ -95,8 +97,8 @@ record RequirementsFileBuildPlanner(
     if (request.settings().buildsToolsFromSource() && !lock.get().fromSource()) {
       throw AsamanException.badFile(
           lockPath,
-          "does not say how to build the build tools from source",
-          Hint.of("make it with " + lockCommand()));
+          "the build lock was created without `--build-deps=source`",
+          lockHint("to update it, run", List.of()));
     }
     throwUsageIf(
         request
@@ -104,8 +106,8 @@ record RequirementsFileBuildPlanner(
             .cutoff()
             .filter(cutoff -> !isExcludeNewerAllowed(lock.get(), cutoff))
             .isPresent(),
-        "--exclude-newer has no effect with the lock file " + lockPath,
-        Hint.of("use it with asaman lock"));
+        "`--exclude-newer` has no effect on the versions locked in " + lockPath,
+        Hint.of("remove the option, or pass it to `asaman lock` instead"));
     BuildLockStalenessReport staleness =
         BuildLockStalenessReport.of(
             bundleLock
@@ -120,7 +122,7 @@ record RequirementsFileBuildPlanner(
     }
     staleness.requireUsable(pinFile());
     if (!request.packages().isSynced()) {
-      listener.note("using the build tools pinned in " + lockPath);
+      listener.verbose("using the build dependencies locked in " + lockPath);
     }
     lock.get().pythonMismatchWarning(lockPath, interpreter).ifPresent(listener::warn);
     staleness.warnings(lockPath).forEach(listener::warn);
@@ -137,9 +139,9 @@ record RequirementsFileBuildPlanner(
     return AsamanException.badFile(
         lockPath,
         toolchainOptions.hermetic() && lock.hermeticToolchain().isEmpty()
-            ? "is not hermetic"
-            : "does not pin the toolchain " + toolchainOptions.spec().orElseThrow(),
-        Hint.of("run " + lockCommand() + " " + toolchainOptions.toCommandLine()));
+            ? "the build lock was created without `--hermetic`"
+            : "the build lock does not have the toolchain " + toolchainOptions.spec().orElseThrow(),
+        lockHint("to update it, run", toolchainOptions.toArguments()));
   }
 
   private Optional<BuildLock> selectLock(Path file) {
@@ -151,7 +153,7 @@ record RequirementsFileBuildPlanner(
         && !BuildLockWriter.renderPortable(
                 localLock.get().restrictTo(bundleLock.get().packages().keySet()))
             .equals(BuildLockWriter.renderPortable(bundleLock.get()))) {
-      throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
+      throw AsamanException.staleLock(pinFile(), "the bundle was created from a different " + file);
     }
     return bundleLock;
   }
@@ -163,8 +165,8 @@ record RequirementsFileBuildPlanner(
       if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
         throw AsamanException.badFile(
             input.config().file(),
-            "allows " + release.name() + " the network, and --bundle uses none",
-            Hint.of("take allow-network out, or build without --bundle"));
+            "`allow-network` is set for " + release.name() + ", but `--bundle` builds offline",
+            Hint.of("remove `allow-network`, or build without `--bundle`"));
       }
     }
   }
@@ -175,18 +177,31 @@ record RequirementsFileBuildPlanner(
     input.file().lines().forEach(line -> line.target().name().ifPresent(knownNames::add));
     lock.ifPresent(buildLock ->
         buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
-    input.config().packageEntries().stream()
-        .map(ProjectConfig.PackageEntry::name)
-        .filter(name -> !knownNames.contains(name))
-        .distinct()
-        .map(name -> ": no package here is " + name + ", so its settings change nothing")
-        .forEach(message -> listener.note(input.config().file() + message));
+    List<String> unusedNames =
+        input.config().packageEntries().stream()
+            .map(ProjectConfig.PackageEntry::name)
+            .filter(name -> !knownNames.contains(name))
+            .distinct()
+            .map(ProjectName::value)
+            .toList();
+    if (!unusedNames.isEmpty()) {
+      listener.note(
+          Message.of(
+                  "the settings for these packages match no requirement",
+                  Hint.of("check the spelling, or remove the settings"))
+              .at(input.config().file())
+              .withDetails(unusedNames));
+    }
   }
 
-  private String lockCommand() {
-    return "asaman lock "
-        + (request.settings().buildsToolsFromSource() ? "--build-deps=source " : "")
-        + input.path();
+  private Hint lockHint(String text, List<String> options) {
+    List<String> command = new ArrayList<>(List.of("asaman", "lock"));
+    if (request.settings().buildsToolsFromSource()) {
+      command.add("--build-deps=source");
+    }
+    command.add(input.path().toString());
+    command.addAll(options);
+    return Hint.command(text, command);
   }
 
   private PinnedBuildInputsFile pinFile() {

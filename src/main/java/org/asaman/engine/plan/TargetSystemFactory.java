@@ -90,10 +90,10 @@ public final class TargetSystemFactory {
       throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
           ? new AsamanException(
               new Problem.SandboxUnavailable(
-                  message.withHints(
-                      Hint.of(
-                          "an emulated processor, as in Docker on an Arm Mac, may have none: then "
-                              + LinuxTargetPlatform.BUILD_IN_CI_HINT.oneLine())),
+                  message
+                      .withDetail(
+                          "sandboxes may not work under emulation, as in Docker on an Arm Mac")
+                      .withHints(LinuxTargetPlatform.BUILD_IN_CI_HINT),
                   /* optional= */ false),
               e)
           : e;
@@ -160,8 +160,8 @@ public final class TargetSystemFactory {
   static void rejectInHermeticBuild(boolean isOptionSet, String option) {
     throwUsageIf(
         isOptionSet,
-        option + " cannot give the bytes of a hermetic build",
-        Hint.of("leave it out"));
+        "`" + option + "` cannot be used in a hermetic build (with locked Python and compilers)",
+        Hint.of("remove `" + option + "`"));
   }
 
   /// Returns the package index clients for a build. Builds with the same index options share their

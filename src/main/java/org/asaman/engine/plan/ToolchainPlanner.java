@@ -4,9 +4,9 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
@@ -87,8 +87,11 @@ record ToolchainPlanner(
       if (options.hermetic() && !nonHermeticLocks.isEmpty()) {
         throw AsamanException.badFile(
             nonHermeticLocks.getFirst(),
-            "has no hermetic pins",
-            Hint.of("run asaman lock --hermetic"));
+            "the build lock was created without `--hermetic`",
+            relockHint(
+                "to lock Python and the compilers too, run",
+                locks.stream().filter(lock -> Files.exists(lock.file().path())).toList(),
+                List.of("--hermetic")));
       }
       return options.hermetic()
           ? BuildLockOptions.newHermetic(requestedMinorVersions(), options.platforms())
@@ -102,30 +105,22 @@ record ToolchainPlanner(
         !options.hermetic()
             && bundleLock.isEmpty()
             && hermeticLocks.size() < locks.size() + request.sdists().size(),
-        "only some of what is named has a hermetic lock",
-        Hint.of("add --hermetic, or build the rest in another run"));
+        "only some of the inputs have a build lock that was created with `--hermetic`",
+        Hint.of("pass `--hermetic`, or build the other inputs separately"));
     List<String> lockedPythons =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
     List<String> requestedPythons =
         request.pythons().isEmpty() ? lockedPythons : requestedMinorVersions();
-    String relockHint =
-        "run asaman lock "
-            + hermeticLocks.stream()
-                .findFirst()
-                .map(lock -> lock.file().inputPath() + " ")
-                .orElse("");
+
     for (String python : requestedPythons) {
       throwUsageIf(
           !lockedPythons.contains(python),
-          "the hermetic lock is for Python "
-              + String.join(" and ", lockedPythons)
-              + ", and "
-              + python
-              + " is asked for",
-          Hint.of(
-              "leave --python out, or "
-                  + relockHint
-                  + formatRepeatedOption("--python", lockedPythons, requestedPythons)));
+          "the build lock is for Python " + String.join(" and ", lockedPythons) + ", not " + python,
+          Hint.of("to use the locked versions, remove `--python`"),
+          relockHint(
+              "to add Python " + python + ", run",
+              hermeticLocks,
+              repeatOption("--python", lockedPythons, requestedPythons)));
     }
     List<LinuxTargetPlatform> lockedPlatforms =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
@@ -134,17 +129,18 @@ record ToolchainPlanner(
     for (LinuxTargetPlatform platform : platforms) {
       throwUsageIf(
           !lockedPlatforms.contains(platform),
-          "the hermetic lock has no pins for " + platform,
-          Hint.of(
-              "leave --platform out, or "
-                  + relockHint
-                  + formatRepeatedOption("--platform", lockedPlatforms, platforms)));
+          "the build lock does not cover the platform " + platform,
+          Hint.of("to use the locked platforms, remove `--platform`"),
+          relockHint(
+              "to add the platform, run",
+              hermeticLocks,
+              repeatOption("--platform", lockedPlatforms, platforms)));
     }
     throwUsageIf(
         options.spec().isPresent() && !options.isSatisfiedBy(lockedToolchains.stream().findFirst()),
-        "the hermetic lock does not pin the toolchain "
+        "the build lock does not have the toolchain "
             + options.spec().map(Object::toString).orElse(""),
-        Hint.of("run asaman lock " + options.toCommandLine()));
+        relockHint("to lock it, run", hermeticLocks, options.toArguments()));
     return lockedToolchains.stream()
         .filter(toolchain ->
             requestedPythons.contains(toolchain.spec().python())
@@ -153,12 +149,26 @@ record ToolchainPlanner(
         .toList();
   }
 
-  private static String formatRepeatedOption(
+  Hint upgradeHint(String text) {
+    return relockHint(text, locks, List.of("--upgrade"));
+  }
+
+  /// Suggests the command that updates the first of `candidateLocks` with the given options.
+  private Hint relockHint(
+      String text, List<ParsedProjectFileCache.LazyLock> candidateLocks, List<String> options) {
+    List<String> command =
+        new ArrayList<>(List.of("asaman", request.packages().isSynced() ? "sync" : "lock"));
+    candidateLocks.stream().findFirst().ifPresent(lock -> command.add(lock.file().inputPath()));
+    command.addAll(options);
+    return Hint.command(text, command);
+  }
+
+  private static List<String> repeatOption(
       String option, List<?> lockedValues, List<?> requestedValues) {
     return Stream.concat(lockedValues.stream(), requestedValues.stream())
         .distinct()
-        .map(value -> option + " " + value)
-        .collect(Collectors.joining(" "));
+        .flatMap(value -> Stream.of(option, value.toString()))
+        .toList();
   }
 
   /// Returns the toolchain for building all packages in the plan. A pinned toolchain, such as one
@@ -180,8 +190,8 @@ record ToolchainPlanner(
             .toList();
     throwUsageIf(
         pinnedToolchains.size() > 1,
-        "these targets are pinned to different toolchains",
-        Hint.of("run the command for each of them"));
+        "the inputs are locked to different toolchains (compilers)",
+        Hint.of("run the command separately for each input"));
     return pinnedToolchains.stream()
         .flatMap(Optional::stream)
         .findFirst()
@@ -219,15 +229,13 @@ record ToolchainPlanner(
         (pythons.size() > 1
                 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
             && !rules.supportsMultiTargetLock(),
-        "a lock with the first build rules holds one Python, on " + LinuxTargetPlatform.BUILD_HOST,
-        Hint.of(
-            "run asaman lock "
-                + lockFile.file().inputPath()
-                + " --upgrade first, which changes your wheels"));
+        "the build lock has an old format that supports only one Python version, on "
+            + LinuxTargetPlatform.BUILD_HOST,
+        upgradeHint("to upgrade it first, which changes your wheels, run"));
     throwUsageIf(
         pythons.size() > MultiTargetBuildLock.MAX_PYTHONS,
-        "a lock holds at most " + MultiTargetBuildLock.MAX_PYTHONS + " Pythons",
-        Hint.of("name fewer"));
+        "a build lock supports at most " + MultiTargetBuildLock.MAX_PYTHONS + " Python versions",
+        Hint.of("select fewer versions with `--python`"));
     return lockOptions.targets().stream()
         .map(target -> {
           Optional<PinnedToolchain> oldToolchain =
@@ -265,8 +273,8 @@ record ToolchainPlanner(
     boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();
     throwUsageIf(
         !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
-        "only a hermetic lock holds several Pythons",
-        Hint.of("add --hermetic, or name one"));
+        "locking several Python versions requires `--hermetic`",
+        Hint.of("pass `--hermetic` to build with downloaded Pythons, or select one version"));
     List<LinuxTargetPlatform> requestedPlatforms = request.settings().toolchain().platforms();
     BuildLockOptions lockOptions =
         new BuildLockOptions(
@@ -298,8 +306,8 @@ record ToolchainPlanner(
     PythonInterpreter interpreter = pythonDiscovery.resolve(python);
     throwUsageIf(
         !interpreter.implementation().equals("cpython"),
-        python + " is not CPython, and hermetic builds support nothing else",
-        Hint.of("name a version, such as --python 3.13"));
+        python + " is not CPython, the only Python that asaman downloads for hermetic builds",
+        Hint.of("pass a CPython version, such as `--python 3.13`"));
     return interpreter.name().minor();
   }
 
@@ -311,13 +319,16 @@ record ToolchainPlanner(
         PythonVersionName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
     throwUsageIf(
         PythonVersionName.OLDEST_FIRST.compare(python, minVersion) < 0,
-        "hermetic builds need Python " + minVersion + " or newer, not " + python,
-        Hint.of("name one with --python"));
+        "hermetic builds (with locked Python and compilers) need Python "
+            + minVersion
+            + " or newer, not "
+            + python,
+        Hint.of("pass a newer version, such as `--python " + minVersion + "`"));
     throwUsageIf(
         compilers.versions().containsKey(Component.CLANG),
-        "hermetic builds use GCC",
-        Hint.of(
-            "leave clang out of --toolchain, or name it in the setting 'libraries' of a package"));
+        "hermetic builds (with locked Python and compilers) use GCC, not clang",
+        Hint.of("remove clang from `--toolchain`"),
+        Hint.of("if a package needs clang, add it to that package's `libraries` setting"));
     return compilers
         .with(Component.PYTHON, python)
         .with(target.platform())

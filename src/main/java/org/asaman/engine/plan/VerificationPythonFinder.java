@@ -75,7 +75,8 @@ public record VerificationPythonFinder(
               .formatted(
                   compatiblePython.minorVersion(),
                   request.requirements().getFirst(),
-                  interpreters.getFirst().minorVersion()));
+                  interpreters.getFirst().minorVersion()),
+          Hint.of("to select another version, pass `--python`"));
       interpreters.remove(compatiblePython);
       interpreters.addFirst(compatiblePython);
     }
@@ -147,8 +148,8 @@ public record VerificationPythonFinder(
         if (candidates.isEmpty()) {
           throw AsamanException.badFile(
               file,
-              "needs Python " + requiresPython.get() + ", which was not found",
-              Hint.of("pass its path with --python"));
+              "no interpreter found for the required Python " + requiresPython.get(),
+              Hint.of("install one, or pass its path with `--python`"));
         }
       }
     }

@@ -227,7 +227,7 @@ public record TrustedBuilderVoteCollector(
   /// to package indexes.
   private static String describeFetchError(Problem problem) {
     return problem instanceof Problem.IndexFailed(String url, Message message)
-        ? url + " " + message.withoutHints().oneLine()
+        ? url + ": " + message.withoutHints().oneLine()
         : ProblemFormatter.oneLine(problem);
   }
 

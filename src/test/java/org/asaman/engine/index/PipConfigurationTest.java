@@ -18,6 +18,7 @@ import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -193,7 +194,9 @@ class PipConfigurationTest {
     assertThat(configuration.noIndex()).isFalse();
     assertThat(configuration.indexes()).hasSize(1);
     assertThat(configuration.ignoredSettingNotes())
-        .containsExactly("pip's configured no-index is not used; pass --no-index to use it");
+        .map(Message::oneLine)
+        .containsExactly(
+            "ignoring `no-index` in pip's configuration; to use no index, pass `--no-index`");
   }
 
   @Test

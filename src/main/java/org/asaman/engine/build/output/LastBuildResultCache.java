@@ -57,7 +57,7 @@ public record LastBuildResultCache(LastRunCache runCache, DiskCacheStore store, 
         || !request.projects().isEmpty()
         || !settings.isolation()
         || settings.layout() != OutputFolderLayout.WHEELS
-        || !settings.toolchain().toCommandLine().isEmpty()
+        || !settings.toolchain().toArguments().isEmpty()
         || !settings.repair().isNone()
         || !requirements.stream().allMatch(RequirementLine::isPinnedOrLocal)
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {

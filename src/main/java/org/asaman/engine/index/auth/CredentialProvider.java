@@ -74,8 +74,9 @@ public final class CredentialProvider {
         }
         yield Optional.of(
             findAuthorization(url, originalUrl)
-                .orElseThrow(
-                    () -> authenticationError(url, "needs a login (authenticate = \"always\")")));
+                .orElseThrow(() ->
+                    authenticationError(
+                        url, "credentials are missing, but `authenticate = \"always\"` is set")));
       }
     };
   }
@@ -88,7 +89,7 @@ public final class CredentialProvider {
             url,
             message,
             Hint.of(
-                "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring")));
+                "check the credentials in your installer's settings, `uv auth login`, .netrc or keyring")));
   }
 
   private Optional<String> findAuthorization(URI url, URI originalUrl) {

@@ -109,8 +109,8 @@ public final class Keyring {
           new AsamanException(
               new Problem.BadTool(
                   program.toString(),
-                  "gave no answer",
-                  Hint.of("repair it, or set PIP_KEYRING_PROVIDER=disabled")),
+                  "the credential lookup failed to run or timed out",
+                  Hint.of("check that `keyring` works, or set `PIP_KEYRING_PROVIDER=disabled`")),
               e));
     }
   }

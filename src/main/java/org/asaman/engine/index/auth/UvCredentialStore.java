@@ -57,8 +57,8 @@ public final class UvCredentialStore {
       throw new MachineSetupException(
           AsamanException.badFile(
               file,
-              "cannot be read as uv's logins",
-              Hint.of("remove it, and run uv auth login again")));
+              "failed to read uv's stored credentials",
+              Hint.of("remove the file, and log in again with `uv auth login`")));
     }
   }
 

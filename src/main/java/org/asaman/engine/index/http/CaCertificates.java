@@ -96,7 +96,9 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         Path path = fileSystem.getPath(value);
         if (!Files.isReadable(path)) {
           throw AsamanException.badFile(
-              value, "cannot be read", Hint.of(variable + " must name a file of certificates"));
+              value,
+              "failed to read the CA certificates",
+              Hint.of("set `" + variable + "` to a readable PEM file, or unset it"));
         }
         return Optional.of(path);
       }

@@ -159,7 +159,7 @@ public final class HttpConnectionPool {
       if (response.getCode() == 407) {
         throw HttpProxySelector.authenticationError(url);
       }
-      throw new IOException("the proxy refuses the tunnel with status " + response.getCode());
+      throw new IOException("the proxy refused the HTTPS tunnel with status " + response.getCode());
     }
     Map<String, String> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : response.getHeaders()) {

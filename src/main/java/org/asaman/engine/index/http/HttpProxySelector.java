@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
@@ -28,16 +29,17 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
       URI url = Urls.parse(text.contains("://") ? text.strip() : "http://" + text.strip());
       if (!Urls.isValidHttpUrl(url) || Urls.isHttps(url)) {
         throw new IllegalArgumentException(
-            "'"
-                + Urls.redact(url)
-                + "' is not a proxy of the form http://[user:password@]host:port");
+            "'" + Urls.redact(url) + "' is not of the form http://[user:password@]host:port");
       }
       return url;
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "proxy: " + e.getMessage(),
-              Hint.of("correct pip's proxy setting or HTTPS_PROXY / HTTP_PROXY")),
+              Message.of(
+                      "invalid proxy URL",
+                      Hint.of(
+                          "correct pip's `proxy` setting, `HTTPS_PROXY`, `HTTP_PROXY` or `ALL_PROXY`"))
+                  .withCause(String.valueOf(e.getMessage()))),
           e);
     }
   }
@@ -58,7 +60,10 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
   public static MachineSetupException authenticationError(URI url) {
     return new MachineSetupException(
         NetworkErrorClassifier.requestError(
-            url, "the proxy refuses the request (status 407)", Hint.of("check its credentials")));
+            url,
+            "proxy authentication failed (status 407)",
+            Hint.of(
+                "check the credentials in pip's `proxy` setting, `HTTPS_PROXY` or `HTTP_PROXY`")));
   }
 
   public static String basicAuthHeader(String userAndPassword) {

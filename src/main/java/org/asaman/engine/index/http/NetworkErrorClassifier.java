@@ -17,6 +17,7 @@ import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Classifies network errors as transient or permanent, and describes them for the user.
@@ -29,7 +30,7 @@ public final class NetworkErrorClassifier {
     private final transient Optional<Duration> retryAfter;
 
     public ServerBusyException(HttpResponse response) {
-      super("answers with status " + response.status());
+      super("the server returned HTTP status " + response.status());
       this.retryAfter = response.header("Retry-After").flatMap(Backoff::parseRetryAfter);
     }
   }
@@ -50,18 +51,19 @@ public final class NetworkErrorClassifier {
     return switch (error) {
       case ServerBusyException e -> String.valueOf(e.getMessage());
       case UnknownHostException _ -> "host name not found";
-      case ConnectTimeoutException _ -> "cannot be reached in time";
-      case ConnectException _, NoRouteToHostException _ -> "cannot be reached";
-      case SocketTimeoutException _ -> "sends nothing for " + timeout.toSeconds() + " s";
-      case SSLException e -> "no secure connection: " + e.getMessage();
+      case ConnectTimeoutException _ -> "the connection timed out";
+      case ConnectException _, NoRouteToHostException _ -> "the server cannot be reached";
+      case SocketTimeoutException _ -> "timed out after " + timeout.toSeconds() + " s without data";
+      case SSLException e -> "the TLS connection failed: " + e.getMessage();
       case IOException e -> "the connection was lost (" + e.getMessage() + ")";
     };
   }
 
   public static Hint hint(IOException error) {
     return error instanceof SSLException && !isTransient(error)
-        ? Hint.of("name the authority's certificate with pip's 'cert' or SSL_CERT_FILE")
-        : Hint.of("check the network and pip's configuration (index-url, proxy)");
+        ? Hint.of(
+            "if the server uses a private CA, set `SSL_CERT_FILE` or pip's `cert` to its certificate")
+        : Hint.of("check your network connection, the URL and your proxy settings");
   }
 
   private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {
@@ -70,7 +72,17 @@ public final class NetworkErrorClassifier {
         .anyMatch(type::isInstance);
   }
 
+  /// Returns the error for a response that only the server's administrator can correct.
+  public static AsamanException responseError(URI url, String message) {
+    return requestError(
+        url, message, Hint.of("check the URL, or report this to the server's administrator"));
+  }
+
   public static AsamanException requestError(URI url, String message, Hint... hints) {
-    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message, hints));
+    return requestError(url, Message.of(message, hints));
+  }
+
+  public static AsamanException requestError(URI url, Message message) {
+    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message));
   }
 }

@@ -28,11 +28,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
 
 /// Reads and writes certificates, and reads private keys, in the PEM format that pip and OpenSSL
 /// use.
 final class PemCertificates {
+  private static final Hint PEM_HINT =
+      Hint.of("check that `SSL_CERT_FILE`, or pip's `cert` or `client-cert`, names a PEM file");
   private static final Pattern CERTIFICATE_PATTERN =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
   private static final Pattern PRIVATE_KEY_PATTERN =
@@ -82,7 +85,11 @@ final class PemCertificates {
       }
       return Files.write(file, lines);
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e);
+      throw AsamanException.badFile(
+          file,
+          "failed to write the CA certificates",
+          e,
+          Hint.of("check that the directory is writable"));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a certificate that was read can be written", e);
     }
@@ -115,13 +122,12 @@ final class PemCertificates {
     try {
       return operation.get();
     } catch (IOException _) {
-      throw AsamanException.badFile(
-          file, "cannot be read", Hint.of("cert and client-cert must name files in PEM form"));
+      throw AsamanException.badFile(file, "failed to read the certificate file", PEM_HINT);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw AsamanException.badFile(
           file,
-          "is not usable as certificates: " + e.getMessage(),
-          Hint.of("name a file in PEM form"));
+          Message.of("invalid certificate file", PEM_HINT)
+              .withCause(String.valueOf(e.getMessage())));
     }
   }
 
@@ -139,8 +145,7 @@ final class PemCertificates {
         .results()
         .forEach(block -> pemBlocks.append(block.group()).append('\n'));
     if (pemBlocks.isEmpty()) {
-      throw AsamanException.badFile(
-          fileOrFolder, "holds no certificate", Hint.of("name a file in PEM form"));
+      throw AsamanException.badFile(fileOrFolder, "no certificate found", PEM_HINT);
     }
     return CertificateFactory.getInstance("X.509")
         .generateCertificates(
@@ -171,9 +176,9 @@ final class PemCertificates {
     if (!block.find()) {
       throw AsamanException.badFile(
           file,
-          "holds no unencrypted private key",
-          Hint.of(
-              "convert it with 'openssl pkcs8 -topk8 -nodes' and put key and certificate into one file"));
+          "the client certificate file has no unencrypted private key",
+          Hint.of("decrypt the key with `openssl pkcs8 -topk8 -nodes`"),
+          Hint.of("put both the key and the certificate into this file"));
     }
     byte[] content = Base64.getMimeDecoder().decode(block.group(2));
     byte[] pkcs8Key = block.group(1) == null ? content : toPkcs8(content);
@@ -185,7 +190,9 @@ final class PemCertificates {
       }
     }
     throw AsamanException.badFile(
-        file, "holds a private key of an unknown kind", Hint.of("use RSA, EC or EdDSA"));
+        file,
+        "the client certificate's private key has an unsupported type",
+        Hint.of("use an RSA, EC or EdDSA key"));
   }
 
   /// Converts an RSA key from PKCS #1 to PKCS #8 (RFC 5958, section 2), the format that Java reads,

@@ -53,8 +53,12 @@ public final class ResponseBodyStream extends BulkReadInputStream {
     if (!timeLimit.allows(elapsed, bytesRead)) {
       throw NetworkErrorClassifier.requestError(
           url,
-          "sends too slowly: " + bytesRead + " bytes in " + elapsed.toMinutes() + " minutes",
-          Hint.of("try again later"));
+          "the download is too slow: "
+              + bytesRead
+              + " bytes in "
+              + elapsed.toMinutes()
+              + " minutes",
+          Hint.of("check your network connection, or try again later"));
     }
     return count;
   }

@@ -100,7 +100,7 @@ public final class ServerCertificateVerifier extends X509ExtendedTrustManager {
 
   private boolean needsVerification() throws CertificateException {
     if (delegate.isPresent() && getAcceptedIssuers().length == 0) {
-      throw new CertificateException("there are no certificates to check servers against");
+      throw new CertificateException("no CA certificates were found on this machine");
     }
     return delegate.isPresent();
   }

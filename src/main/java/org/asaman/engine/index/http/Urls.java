@@ -42,16 +42,17 @@ public final class Urls {
     if (!URL_PATTERN.matcher(location).matches()) {
       if (location.contains("://")) {
         throw new IllegalArgumentException(
-            "'" + redact(location) + "' is not an http, https or file address");
+            "'" + redact(location) + "' is not an http, https or file URL");
       }
       return Path.of(location).toAbsolutePath().normalize().toUri();
     }
     URI url = parse(location);
     if (isHttp(url) && !isValidHttpUrl(url)) {
-      throw new IllegalArgumentException("'" + redact(location) + "' names no valid host and port");
+      throw new IllegalArgumentException("'" + redact(location) + "' has an invalid host or port");
     }
     if (isFile(url) && url.getRawPath() == null) {
-      throw new IllegalArgumentException("'" + redact(location) + "' names no absolute path");
+      throw new IllegalArgumentException(
+          "'" + redact(location) + "' must have an absolute path, as in file:///srv/wheels");
     }
     return url;
   }
@@ -62,12 +63,12 @@ public final class Urls {
   public static URI parse(String text) {
     if (text.length() > MAX_URL_LENGTH) {
       throw new IllegalArgumentException(
-          "an address has more than " + MAX_URL_LENGTH + " characters");
+          "the URL is longer than " + MAX_URL_LENGTH + " characters");
     }
     try {
       return new URI(escape(text.strip()));
     } catch (URISyntaxException _) {
-      throw new IllegalArgumentException("'" + redact(text) + "' is not an address");
+      throw new IllegalArgumentException("'" + redact(text) + "' is not a valid URL");
     }
   }
 

@@ -76,8 +76,8 @@ public final class CondaChannelClient {
       this.channelUrl = Urls.parse(channelUrl.replaceFirst("/*$", "/"));
     } catch (IllegalArgumentException _) {
       throw AsamanException.usage(
-          "'" + redactSecrets(channelUrl) + "' is not an address",
-          Hint.of("correct --toolchain-mirror"));
+          "invalid conda-forge mirror URL '" + redactSecrets(channelUrl) + "'",
+          Hint.of("correct `--toolchain-mirror`"));
     }
     this.httpClient =
         new IndexHttpClient(
@@ -105,7 +105,10 @@ public final class CondaChannelClient {
       get(file.url(), download);
       if (!download.digest().equals(digest)) {
         throw AsamanException.badFile(
-            file.filename(), "does not have the pinned size", Hint.of("run asaman lock --upgrade"));
+            file.filename(),
+            "the download's size does not match the build lock",
+            Hint.of("check who changed the build lock"),
+            Hint.of("then recreate it with `asaman sync --upgrade` or `asaman lock --upgrade`"));
       }
       store.moveIn(target, digest);
     } finally {
@@ -181,7 +184,9 @@ public final class CondaChannelClient {
               file)
           == MAX_FILE_BYTES) {
         throw NetworkErrorClassifier.requestError(
-            response.url(), "has more than 1 GiB", Hint.of("use another --toolchain-mirror"));
+            response.url(),
+            "the conda channel's index is larger than 1 GiB",
+            Hint.of("pass another conda-forge mirror with `--toolchain-mirror`"));
       }
       Digest digest = Digest.ofFile(file);
       store.moveIn(file, digest);
@@ -215,9 +220,10 @@ public final class CondaChannelClient {
           new AsamanException(
               new Problem.IndexFailed(
                   displayUrl,
-                  "is missing",
+                  "the file is missing from the conda channel",
+                  Hint.of("if you use `--toolchain-mirror`, check its URL"),
                   Hint.of(
-                      "check --toolchain-mirror; if the channel has deleted the file, run asaman lock --upgrade")));
+                      "if the file was deleted, run `asaman sync --upgrade` or `asaman lock --upgrade`")));
       case Problem.IndexFailed failure ->
           new AsamanException(
               new Problem.IndexFailed(
@@ -227,7 +233,9 @@ public final class CondaChannelClient {
                           ? failure
                               .message()
                               .withoutHints()
-                              .withHints(Hint.of("check your network and --toolchain-mirror"))
+                              .withHints(
+                                  Hint.of(
+                                      "check your network, or pass a conda-forge mirror with `--toolchain-mirror`"))
                           : failure.message())
                       .mapText(CondaChannelClient::redactSecrets)));
       default -> error;
@@ -255,8 +263,8 @@ public final class CondaChannelClient {
                     indexUrl,
                     NetworkErrorClassifier.requestError(
                         indexUrl,
-                        "has its shards at an address that asaman does not follow",
-                        Hint.of("use another --toolchain-mirror")))));
+                        "the conda channel's index links to an invalid or unsafe URL",
+                        Hint.of("pass another conda-forge mirror with `--toolchain-mirror`")))));
     return store.write(out -> index.get().writeWithBaseUrl(PROXIED_SHARDS_PATH, out));
   }
 

@@ -58,13 +58,15 @@ public record OciRegistryClient(
     if (!matcher.matches()) {
       throw AsamanException.badFile(
           reference,
-          "is not the address of an image",
-          Hint.of("write " + SCHEME + "HOST/NAME@sha256:…"));
+          "invalid container image reference",
+          Hint.of("use the form " + SCHEME + "HOST/NAME@sha256:…"));
     }
     String host = matcher.group("host");
     if (!Urls.isValidHttpUrl(Urls.parse("http://" + host))) {
       throw AsamanException.badFile(
-          reference, "names no host", Hint.of("write " + SCHEME + "HOST/NAME@sha256:…"));
+          reference,
+          "the image reference has no valid registry host",
+          Hint.of("use the form " + SCHEME + "HOST/NAME@sha256:…"));
     }
     boolean isLocal = Urls.isLocalhost(URI.create("http://" + host));
     OciRegistryClient client =
@@ -78,9 +80,9 @@ public record OciRegistryClient(
       String tag = Optional.ofNullable(matcher.group("tag")).orElse("latest");
       throw AsamanException.badFile(
           reference,
-          "is a tag, which can change",
+          "the image needs a digest, because a tag can change",
           Hint.of(
-              "write %s%s/%s@sha256:%s instead"
+              "use `%s%s/%s@sha256:%s` instead"
                   .formatted(SCHEME, host, client.repository, client.resolveTag(tag))));
     }
     return client;
@@ -146,9 +148,12 @@ public record OciRegistryClient(
         return token;
       }
     } catch (JacksonException _) {
-      // Invalid JSON leads to the "gives no token" error below.
+      // Invalid JSON leads to the error below.
     }
-    throw NetworkErrorClassifier.requestError(realm, "gives no token for " + repository);
+    throw NetworkErrorClassifier.requestError(
+        realm,
+        "the registry returned no access token for " + repository,
+        Hint.of("check the image name, and the registry's credentials in your .netrc file"));
   }
 
   private URI parseSafeRealm(String url) {
@@ -165,7 +170,8 @@ public record OciRegistryClient(
     } catch (IllegalArgumentException _) {
       // A malformed URL leads to the error below.
     }
-    throw NetworkErrorClassifier.requestError(registryUrl, "asks for a login at no safe address");
+    throw NetworkErrorClassifier.responseError(
+        registryUrl, "the registry's authentication URL is invalid or insecure");
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
@@ -190,11 +196,15 @@ public record OciRegistryClient(
   private static byte[] readJsonBody(HttpResponse response) throws IOException {
     if (response.isNotFound()) {
       throw NetworkErrorClassifier.requestError(
-          response.url(), "has no such image", Hint.of("check its name"));
+          response.url(),
+          "the registry has no such image",
+          Hint.of("check the image's name and its tag or digest"));
     }
     byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
     if (body.length > MAX_JSON_BYTES) {
-      throw NetworkErrorClassifier.requestError(response.url(), "sends more than any manifest has");
+      throw NetworkErrorClassifier.responseError(
+          response.url(),
+          "the registry's response is larger than " + (MAX_JSON_BYTES >> 20) + " MiB");
     }
     return body;
   }

@@ -29,7 +29,9 @@ public record IndexAuthPolicy(
                       case "auto" -> Authenticate.AUTO;
                       case "always" -> Authenticate.ALWAYS;
                       case "never" -> Authenticate.NEVER;
-                      default -> throw new IllegalArgumentException("write auto, always or never");
+                      default ->
+                          throw new IllegalArgumentException(
+                              "expected 'auto', 'always' or 'never'");
                     })
             .orElse(Authenticate.AUTO),
         indexTable.numbers("ignore-error-codes").stream()

@@ -15,7 +15,8 @@ public record IndexUrl(URI url, boolean flat) {
 
   public IndexUrl {
     if (url.isOpaque()) {
-      throw new IllegalArgumentException("an index needs a path: " + url.getScheme());
+      throw new IllegalArgumentException(
+          "the index URL must start with '" + url.getScheme() + "://'");
     }
     if (!flat && !url.getRawPath().endsWith("/")) {
       url = Urls.withPath(url, url.getRawPath() + "/");

@@ -15,6 +15,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
@@ -161,7 +162,11 @@ public record PackageManagerConfigReader(
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              location + ": " + e.getMessage(), Hint.of("correct the address of the index")),
+              Message.of(
+                      "invalid index URL",
+                      Hint.of("use a URL such as https://example.org/simple, or a local path"))
+                  .at(location)
+                  .withCause(String.valueOf(e.getMessage()))),
           e);
     }
   }

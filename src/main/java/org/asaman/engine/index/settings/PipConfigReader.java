@@ -108,11 +108,11 @@ public final class PipConfigReader {
 
   private static AsamanException invalidValue(String name, String expected) {
     return AsamanException.usage(
-        "pip's configuration: " + name + " is not " + expected,
+        "invalid `" + name + "` in pip's configuration, expected " + expected,
         Hint.of(
-            "write only the value, without quotes or a comment, in "
+            "write the value without quotes or a comment, in "
                 + configFileName()
-                + " or the PIP_ variable"));
+                + " or its `PIP_` variable"));
   }
 
   /// Returns the paths of pip's configuration files. Later files override earlier ones.
@@ -212,8 +212,8 @@ public final class PipConfigReader {
                 file.toString(),
                 lineNumber,
                 0,
-                "is neither a [section] nor a setting in one",
-                Hint.of("correct pip's configuration")));
+                "invalid line, expected a `[section]` or a `key = value` inside one",
+                Hint.of("correct or remove this line of pip's configuration")));
       }
     }
     fileValues.forEach((key, text) -> {
@@ -228,7 +228,9 @@ public final class PipConfigReader {
     try {
       if (Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(
-            file, "is larger than 1 MiB", Hint.of("correct pip's configuration"));
+            file,
+            "pip's configuration file is larger than 1 MiB",
+            Hint.of("shorten the file, or set `PIP_CONFIG_FILE` to another one"));
       }
       return new String(Files.readAllBytes(file), UTF_8)
           .replaceFirst("^\uFEFF", "")

@@ -53,7 +53,7 @@ public final class OfflineBundle {
     members.put(LOCK_FILE_NAME, new Item.File(store.verifiedPath(lockDigest)));
     ExceptionTranslator.write(
         target,
-        Hint.of("name another file with -o"),
+        Hint.of("pass another output file with `-o`"),
         () ->
             AtomicFile.write(
                 target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));

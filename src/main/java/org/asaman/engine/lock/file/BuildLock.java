@@ -181,9 +181,12 @@ public record BuildLock(
   public Optional<Message> pythonMismatchWarning(Path file, PythonInterpreter currentPython) {
     return Optional.of(
             Message.of(
-                "%s was made with Python %s, and this is %s: wheels with machine code may get other hashes"
-                    .formatted(file, interpreter.version(), currentPython.version()),
-                Hint.of("asaman lock --hermetic pins Python too")))
+                    "%s was created with Python %s, but this is Python %s"
+                        .formatted(file, interpreter.version(), currentPython.version()),
+                    Hint.of("use Python " + interpreter.version() + " to get the same wheels"),
+                    Hint.of(
+                        "or run `asaman lock --hermetic`, which also locks Python and the compilers"))
+                .withDetail("wheels with compiled code may get different hashes"))
         .filter(_ ->
             hermeticToolchain().isEmpty()
                 && !interpreter.version().equals(currentPython.version()));

@@ -149,8 +149,8 @@ public final class BuildLockFile {
     if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.MAX_LOCK_BYTES) {
       throw AsamanException.badFile(
           file,
-          "would be larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",
-          Hint.of("lock fewer Pythons or groups"));
+          "the build lock would be larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",
+          Hint.of("select fewer Python versions or dependency groups"));
     }
     return text;
   }
@@ -171,7 +171,11 @@ public final class BuildLockFile {
       AtomicFile.write(file, out -> out.write(bytes));
       return true;
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another folder"));
+      throw AsamanException.badFile(
+          file,
+          "failed to write the build lock",
+          e,
+          Hint.of("check that its directory exists and is writable"));
     }
   }
 

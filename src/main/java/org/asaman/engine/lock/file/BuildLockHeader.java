@@ -11,6 +11,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -131,7 +132,11 @@ public record BuildLockHeader(
           LockfileCreatorCommand.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(
-          file, String.valueOf(e.getMessage()), Hint.of("correct its 'options'"));
+          file,
+          Message.of(
+                  "the `options` line of the build lock is invalid",
+                  Hint.of("correct that line, or restore the file from git"))
+              .withCause(String.valueOf(e.getMessage())));
     }
   }
 }

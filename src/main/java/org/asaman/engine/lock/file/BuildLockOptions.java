@@ -17,6 +17,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The options that apply to a whole build lock file.
@@ -93,20 +94,26 @@ public record BuildLockOptions(
                   : HermeticBuildRules.FIRST,
               config.option("--build-deps").equals(Optional.of("source")));
       if (Set.copyOf(options.minorVersions()).size() < options.pythons.size()) {
-        throw new IllegalArgumentException("it names two releases of one Python");
+        throw new IllegalArgumentException("`python` lists the same minor version twice");
       }
       for (OnlyBinaryOptionValue onlyBinary : table.onlyBinary()) {
         Optional<LinuxTargetPlatform> _ = onlyBinary.platform().map(LinuxTargetPlatform::parse);
       }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
-        throw new IllegalArgumentException("only hermetic builds have a choice of 'platform'");
+        throw new IllegalArgumentException("`platform` cannot be used with `hermetic = false`");
       }
       return options;
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(
           settings.file(),
-          String.valueOf(e.getMessage()),
-          Hint.of("check the table of " + table.name()));
+          Message.of(
+                  "invalid sync settings for " + table.name(),
+                  Hint.of(
+                      "correct the table `[%s.\"%s\"]`"
+                          .formatted(
+                              String.join(".", settings.settingsFile().keyPath("sync")),
+                              table.name())))
+              .withCause(String.valueOf(e.getMessage())));
     }
   }
 

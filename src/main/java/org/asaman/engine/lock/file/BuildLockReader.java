@@ -50,7 +50,7 @@ import org.asaman.formats.toml.TomlTableReader;
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
   static final Hint RECREATE_HINT =
       Hint.of(
-          "create the lock file again with asaman lock --upgrade, or restore it from your history");
+          "restore the file from git, or run `asaman sync --upgrade` or `asaman lock --upgrade`");
 
   /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetBuildLock readProject(String text) {
@@ -71,10 +71,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     if (GitMergeConflictParser.hasMarkers(text)) {
       throw AsamanException.badFile(
           displayName,
-          "has a merge conflict",
-          Hint.of(
-              "to resolve it, run "
-                  + (isProjectLock ? "asaman lock ." : "asaman sync or asaman lock")));
+          "the build lock has a merge conflict",
+          isProjectLock
+              ? Hint.command("to resolve it, run", "asaman", "lock", ".")
+              : Hint.of("to resolve it, run `asaman sync` or `asaman lock`"));
     }
     TomlTableReader root = TomlTableReader.parseLock(displayName, text, RECREATE_HINT);
     String format = root.string("lock-version");
@@ -82,13 +82,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     if (!hasTargets && !format.equals(BuildLockWriter.SINGLE_TARGET_FORMAT)) {
       throw root.error(
           "lock-version",
-          "the lock has format "
+          "unsupported `lock-version` "
               + format
-              + ", and this asaman knows "
+              + ", expected "
               + BuildLockWriter.SINGLE_TARGET_FORMAT
-              + " and "
+              + " or "
               + BuildLockWriter.MULTI_TARGET_FORMAT,
-          Hint.of("use the asaman that wrote it, or create it again with asaman lock --upgrade"));
+          Hint.of("use the version of asaman that wrote this file"),
+          Hint.of("or recreate the file with `asaman sync --upgrade` or `asaman lock --upgrade`"));
     }
     HermeticBuildRules rules =
         hasTargets
@@ -99,7 +100,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             : HermeticBuildRules.FIRST;
     if (hasTargets && !rules.supportsMultiTargetLock()) {
       throw root.error(
-          "build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
+          "build-rules", "`build-rules` is too low for this `lock-version`", RECREATE_HINT);
     }
     BuildLockTomlSchema targetSchema =
         isProjectLock ? BuildLockTomlSchema.PROJECT_TARGET : BuildLockTomlSchema.TARGET;
@@ -116,7 +117,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           case "binary" -> false;
           default ->
               throw root.error(
-                  "build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
+                  "build-deps",
+                  "invalid `build-deps`, expected 'source' or 'binary'",
+                  RECREATE_HINT);
         };
     if (!hasTargets) {
       return new MultiTargetBuildLock(List.of(readTarget(root, fromSource, rules)));
@@ -126,7 +129,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         || tables.size() > MultiTargetBuildLock.MAX_PYTHONS * LinuxTargetPlatform.values().length) {
       throw root.error(
           "targets",
-          "a lock is for 1 to " + MultiTargetBuildLock.MAX_PYTHONS + " Pythons on each platform",
+          "`targets` must list 1 to "
+              + MultiTargetBuildLock.MAX_PYTHONS
+              + " Python versions for each platform",
           RECREATE_HINT);
     }
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
@@ -139,11 +144,11 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               LockedInterpreter.hermetic(
                   target.hermeticToolchain().orElseThrow().spec().target()))) {
         throw table.error(
-            "interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
+            "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
       }
       if (targets.put(target.target(), target) != null) {
         throw table.error(
-            "interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
+            "interpreter", "Python " + target.target() + " is listed twice", RECREATE_HINT);
       }
     }
     return new MultiTargetBuildLock(List.copyOf(targets.values()));
@@ -166,7 +171,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     for (TomlTableReader table : targetTable.tables("build-requirements")) {
       LockedBuildRequirement requirement = readRequirement(table);
       if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
-        throw table.error("name", requirement.release() + " is there twice", RECREATE_HINT);
+        throw table.error("name", requirement.release() + " is listed twice", RECREATE_HINT);
       }
     }
     for (TomlTableReader table :
@@ -179,14 +184,17 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                   ? table.parseEach("build-requirements", Release::parse)
                   : readPackageTools(table, requirements));
       if (packages.putIfAbsent(entry.release(), entry) != null) {
-        throw table.error("name", entry.release() + " is there twice", RECREATE_HINT);
+        throw table.error("name", entry.release() + " is listed twice", RECREATE_HINT);
       }
       Set<ProjectName> names = new TreeSet<>();
       for (Release release : entry.buildRequirements()) {
         if (!names.add(release.name())) {
           throw table.error(
               "build-requirements",
-              entry.release().displayName() + " needs " + release.name() + " twice",
+              entry.release().displayName()
+                  + " lists the build dependency "
+                  + release.name()
+                  + " twice",
               RECREATE_HINT);
         }
         if (!requirements.containsKey(release) && !isMergeSide) {
@@ -195,7 +203,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               entry.release().displayName()
                   + " needs "
                   + release
-                  + ", which the lock has no files of",
+                  + ", but no file is locked for it",
               RECREATE_HINT);
         }
       }
@@ -225,16 +233,17 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
         throw targetTable.error(
-            "packages", release + " has no package to be built from", RECREATE_HINT);
+            "packages",
+            "the build dependency " + release + " has no `packages` entry",
+            RECREATE_HINT);
       }
     }
     List<Release> cycle = new BuildDependencyGraph(lock).findCycle();
     if (!cycle.isEmpty()) {
       throw targetTable.error(
           "packages",
-          cycle.stream().map(Release::displayName).collect(Collectors.joining(" and "))
-              + (cycle.size() == 1 ? " needs itself" : " need each other")
-              + " to be built, and no seed breaks the cycle",
+          "the build dependencies form a cycle: "
+              + cycle.stream().map(Release::displayName).collect(Collectors.joining(", ")),
           RECREATE_HINT);
     }
   }
@@ -245,7 +254,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     if (!rules.supportsMultiTargetLock()
         && table.parseRequired("spec", ToolchainSpec::parse).platform()
             != LinuxTargetPlatform.BUILD_HOST) {
-      throw table.error("spec", "this format has no platforms", RECREATE_HINT);
+      throw table.error(
+          "spec", "this `lock-version` does not allow a platform in `spec`", RECREATE_HINT);
     }
     return table.parseRequired(
         "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
@@ -270,7 +280,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           || !existingTool.prebuiltWheelReason().equals(tool.prebuiltWheelReason())
           || (tool.isSourceOnly() && !existingTool.equals(tool))) {
         throw table.error(
-            "name", "another package has other files for " + tool.release(), RECREATE_HINT);
+            "name", "two packages lock different files for " + tool.release(), RECREATE_HINT);
       }
       allRequirements.put(tool.release(), existingTool.merge(tool));
       tools.add(tool.release());
@@ -286,7 +296,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
       throw table.error(
-          "sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
+          "sdist", "the sdist of " + release + " is missing its `size` or `sha256`", RECREATE_HINT);
     }
     List<Requirement> _ = table.parseEach("requires", Requirement::parse);
     List<Requirement> _ = table.parseEach("dynamic-requires", Requirement::parse);
@@ -318,7 +328,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         && toolchain
             .map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps())
             .orElse(true)) {
-      throw table.error("wraps", "this format has no 'wraps'", RECREATE_HINT);
+      throw table.error("wraps", "this build lock's format does not allow `wraps`", RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
       return pins;
@@ -330,9 +340,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               .filter(sharedToolchain -> sharedToolchain.spec().isHermetic())
               .orElseThrow(() ->
                   table.error(
-                      key,
-                      "'" + key + "' is for hermetic locks, and [toolchain] names no Python",
-                      RECREATE_HINT))
+                      key, "`" + key + "` requires a Python in `[toolchain]`", RECREATE_HINT))
               .with(pins);
       return pins;
     } catch (IllegalArgumentException e) {
@@ -365,7 +373,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 table.tables("wheels").stream().map(this::readWheel))
             .toList();
     if (files.isEmpty() && !table.isTrue("from-project")) {
-      throw table.error("wheels", readRelease(table) + " has no file", RECREATE_HINT);
+      throw table.error("wheels", readRelease(table) + " lists no wheel or sdist", RECREATE_HINT);
     }
     return new LockedBuildRequirement(
         readRelease(table),
@@ -377,7 +385,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return switch (text) {
       case "seed" -> BuildToolWheel.Origin.SEED;
       case "allowed" -> BuildToolWheel.Origin.ALLOWED;
-      default -> throw new IllegalArgumentException("it is neither seed nor allowed");
+      default -> throw new IllegalArgumentException("expected 'seed' or 'allowed'");
     };
   }
 
@@ -394,15 +402,16 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.FILE);
     List<Hash> hashes = table.hashes();
     if (hashes.isEmpty()) {
-      throw table.error("hashes", "a file without a hash", RECREATE_HINT);
+      throw table.error("hashes", "a locked file is missing its hash", RECREATE_HINT);
     }
     OptionalLong size = table.optionalNumber("size");
     if (size.isPresent() && size.getAsLong() < 0) {
-      throw table.error("size", "a negative size", RECREATE_HINT);
+      throw table.error("size", "a locked file has a negative `size`", RECREATE_HINT);
     }
     String name = table.string("name");
     if (!DistributionFile.isValidFileName(name) || !isValidName.test(name)) {
-      throw table.error("name", "'" + name + "' is not the name of " + kind, RECREATE_HINT);
+      throw table.error(
+          "name", "'" + name + "' is not a valid file name for " + kind, RECREATE_HINT);
     }
     return new DistributionFile(
         name,

@@ -52,7 +52,9 @@ public enum DependencyGraphFormat {
         .forEach(release -> tree.add(release, ""));
     if (tree.text.isEmpty()) {
       throw AsamanException.notFound(
-          name.value(), "in " + file, Hint.of("asaman lock --graph shows what is"));
+          name.value(),
+          "in " + file,
+          Hint.of("check the name against the output of `asaman lock --graph`"));
     }
     return tree.text.toString();
   }

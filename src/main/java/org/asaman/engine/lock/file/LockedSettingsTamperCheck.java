@@ -53,7 +53,7 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
       throw AsamanException.staleLock(
           file,
           (entry.source().isPresent() ? entry.release().displayName() : "the project")
-              + " has extra settings that your own do not give: "
+              + " is locked with extra settings that you have not configured: "
               + ProblemFormatter.abbreviateList(untrustedSettings, 10));
     }
   }
@@ -77,7 +77,7 @@ public record LockedSettingsTamperCheck(DiskCacheStore store, PinnedBuildInputsF
         : Optional.of(
             new Problem.StaleLock(
                 file,
-                "it has extra settings, or lacks yours ("
+                "its pip or uv build settings differ from yours ("
                     + describeChanges(lockedSettings.lockLines(), currentSettings.lockLines())
                     + ")",
                 ""));

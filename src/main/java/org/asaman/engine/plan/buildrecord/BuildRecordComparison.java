@@ -64,10 +64,10 @@ public final class BuildRecordComparison {
       return DisplayTextSanitizer.truncate(input, MAX_VALUE_CHARS)
           + " "
           + (expectedText.isEmpty()
-              ? recordedText + " is only in the record"
+              ? recordedText + " is only in the build record"
               : recordedText.isEmpty()
-                  ? expectedText + " is not in the record"
-                  : "is " + recordedText + " in the record, not " + expectedText);
+                  ? expectedText + " is missing from the build record"
+                  : "is " + recordedText + " in the build record, expected " + expectedText);
     }
   }
 
@@ -105,7 +105,7 @@ public final class BuildRecordComparison {
         .lockedPins()
         .map(pins -> !pins.entry().satisfies(line))
         .orElse(hashDiffers || commitDiffers)) {
-      mismatches.add(new Mismatch("sdist", describeRecordedSdist(), "that of " + line.origin()));
+      mismatches.add(new Mismatch("sdist", describeRecordedSdist(), "the one in " + line.origin()));
     }
   }
 
@@ -154,7 +154,7 @@ public final class BuildRecordComparison {
   private void compareBuildTools(BuildLock lock, LockedPackage entry) {
     List<BuildRecord.Requirement> tools = recorded.buildRequirements();
     compareMaps(
-        "build tool",
+        "build dependency",
         groupByName(tools, BuildRecord.Requirement::name, tool -> versionAsLocked(entry, tool)),
         groupByName(
             entry.buildRequirements(),
@@ -166,9 +166,9 @@ public final class BuildRecordComparison {
           .forEach(tool ->
               mismatches.add(
                   new Mismatch(
-                      "build tool " + tool.name(),
+                      "build dependency " + tool.name(),
                       "%s sha256:%s (%s)".formatted(tool.filename(), tool.sha256(), tool.from()),
-                      "a file of the lock")));
+                      "a file in the build lock")));
     }
   }
 

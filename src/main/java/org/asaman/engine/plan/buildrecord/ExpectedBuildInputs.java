@@ -151,12 +151,12 @@ public record ExpectedBuildInputs(
             new Problem.Outdated(
                 wheelFile.toString(),
                 isPinned()
-                    ? "was not built from " + authoritativeFile()
-                    : "was built with extra settings, or lacks yours",
+                    ? "the wheel was not built from " + authoritativeFile()
+                    : "the wheel was built with different settings than yours",
                 mismatches.stream().map(Object::toString).toList(),
                 isPinned()
-                    ? Hint.of("delete it, and run asaman build")
-                    : Hint.of("run this in the project that it was built for")));
+                    ? Hint.of("delete the wheel, and build it again")
+                    : Hint.of("run this command in the project that the wheel was built for")));
   }
 
   /// Returns true if the wheel is built from the user's own project, and that project has a build

@@ -82,30 +82,33 @@ public record WheelWithBuildRecord(
     if (!Files.isRegularFile(recordFile)) {
       throw AsamanException.badFile(
           wheel,
-          "has no record beside it",
-          Hint.of("build it again, or rebuild its source with asaman stress"));
+          "the wheel's build record (its .build.json file) is missing",
+          Hint.of("build the wheel again"),
+          Hint.of("or test whether its source builds reproducibly with `asaman stress`"));
     }
     BuildRecord record = BuildRecord.read(recordFile);
     Digest digest = hashWheel(wheel);
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
       throw AsamanException.badFile(
           wheel,
-          "was renamed: its build record says " + record.wheel().filename(),
-          Hint.of("rename it back"));
+          "the wheel was renamed after it was built",
+          Hint.of("rename it back to " + record.wheel().filename()));
     }
 
     if (!record.wheel().canonical()) {
       throw AsamanException.badFile(
           wheel,
-          "has the backend's own bytes (--raw)",
-          Hint.of("rebuild its source with asaman stress"));
+          "a wheel that was built with `--raw` cannot be checked",
+          Hint.of("test whether its source builds reproducibly with `asaman stress`"));
     }
 
     try {
       WheelWithBuildRecord result = new WheelWithBuildRecord(wheel, digest, record);
       if (!result.name().release().isBuildOf(result.release())) {
         throw AsamanException.badFile(
-            wheel, "has the build record of another release", Hint.of("build it again"));
+            wheel,
+            "the wheel's .build.json file describes another package or version",
+            Hint.of("build the wheel again"));
       }
       // Called only for validation: planRebuild throws if a field of the build record is malformed.
       PackageBuildPlan _ =
@@ -120,7 +123,9 @@ public record WheelWithBuildRecord(
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
           new Problem.BadFile(
-              recordFile.toString(), "is not a build record", Hint.of("build the wheel again")),
+              recordFile.toString(),
+              "the file is not a valid record of the wheel's build",
+              Hint.of("build the wheel again")),
           e);
     }
   }
@@ -153,7 +158,7 @@ public record WheelWithBuildRecord(
   public PackageBuildPlan planRebuild(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.MAX_EPOCH) {
-      throw new IllegalArgumentException("a time that no wheel has");
+      throw new IllegalArgumentException("the source date epoch is out of range");
     }
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     PackageManagerBuildConfig installer = expected.installer();

@@ -79,7 +79,8 @@ public record PackageManagerBuildConfig(
             && !config.forPackage(tool.name(), tool.version()).patches().isEmpty());
   }
 
-  /// Returns a string for cache keys that changes whenever a pip or uv build setting changes.
+  /// Returns a string for cache keys that changes whenever a pip or uv build setting changes. It
+  /// includes the warnings, so that a cached run does not hide a new one.
   public String fingerprint() {
     return List.of(
             globalSettings,

@@ -27,6 +27,7 @@ import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -141,9 +142,9 @@ public final class PipAndUvSettingsReader {
   private void readConstraints(String file) {
     if (file.contains("://")) {
       ignoredSettings.warn(
-          "the environment",
-          "build constraints from a URL",
-          Hint.of("name a file in PIP_BUILD_CONSTRAINT or UV_BUILD_CONSTRAINT"));
+          Message.of(
+              "asaman does not apply build constraints from a URL",
+              Hint.of("set `PIP_BUILD_CONSTRAINT` or `UV_BUILD_CONSTRAINT` to a local file")));
       return;
     }
     List<Problem> problems = new ArrayList<>();
@@ -202,7 +203,10 @@ public final class PipAndUvSettingsReader {
       switch (name) {
         case ":all:" ->
             ignoredSettings.warn(
-                location, "no-binary to all build tools", Hint.of("use --build-deps=source"));
+                Message.of(
+                        "asaman does not apply `no-binary :all:` to build dependencies",
+                        UnsupportedSettingDetector.FROM_SOURCE_HINT)
+                    .at(location));
         case ":none:" ->
             globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
         default -> addOrWarn(globalSettings, location, Kind.NO_BINARY_PACKAGE, name);
@@ -233,9 +237,12 @@ public final class PipAndUvSettingsReader {
         readVariables(file);
       } else if (file.has("extra-build-variables")) {
         ignoredSettings.warn(
-            file.file(),
-            "your private extra-build-variables",
-            Hint.of("locks and records would show them, so move them into the project"));
+            Message.of(
+                    "asaman does not apply `extra-build-variables` from this file",
+                    Hint.of("if they are not secret, move them to the project's `[tool.uv]` table"))
+                .at(file.file())
+                .withCause(
+                    "your private values would appear in the build lock and in .build.json files"));
       }
     }
     ignoredSettings.checkUv(files, settingsReader);
@@ -424,9 +431,14 @@ public final class PipAndUvSettingsReader {
         || requirements.stream()
             .anyMatch(line -> line.project().equals(Optional.of(ProjectName.of(packageName))))) {
       ignoredSettings.warn(
-          entry.file(),
-          "match-runtime for " + packageName,
-          Hint.of("add " + requirement.name() + " to your dependencies, and lock them"));
+          Message.of(
+                  "asaman does not apply `match-runtime` for " + packageName,
+                  Hint.of(
+                      "add "
+                          + requirement.name()
+                          + " to your dependencies, and update your lock file"))
+              .at(entry.file())
+              .withCause(requirement.name() + " has no locked version"));
     }
     return requirement.toString();
   }
@@ -453,7 +465,12 @@ public final class PipAndUvSettingsReader {
     try {
       settings.add(new Setting(kind, value));
     } catch (IllegalArgumentException e) {
-      ignoredSettings.warn(location, "a value of " + kind, Hint.of(String.valueOf(e.getMessage())));
+      ignoredSettings.warn(
+          Message.of(
+                  "asaman does not apply an invalid value of `" + kind + "`",
+                  Hint.of("correct or remove the value"))
+              .at(location)
+              .withCause(String.valueOf(e.getMessage())));
     }
   }
 

@@ -36,7 +36,10 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
         .keySet()
         .forEach(name ->
             ignoredSettings.warn(
-                "the environment", name, Hint.of("use the settings of [tool.asaman]")));
+                "the environment",
+                name,
+                Hint.of(
+                    "use asaman's `config-settings`, `only-binary` or `exclude-newer` instead")));
     Stream.concat(
             Stream.of(settings.folder().resolve("poetry.toml")),
             settings
@@ -48,7 +51,7 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "build-config-settings",
-              Hint.of("use config-settings of the package"));
+              Hint.of("set `config-settings` for the package under `[tool.asaman.packages]`"));
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "only-binary",

@@ -2,6 +2,7 @@ package org.asaman.engine.plan.packagemanager;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -17,13 +18,22 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `no-build-isolation`.
 public final class UnsupportedSettingDetector {
   static final Hint BUILD_REQUIRES_HINT =
-      Hint.of("list what a build needs in extra-build-requires");
+      Hint.of(
+          "list what a package needs in its `extra-build-requires` under `[tool.asaman.packages]`");
   static final Hint ONLY_BINARY_HINT =
-      Hint.of("to take a published wheel, use asaman's --only-binary NAME");
-  static final Hint EXCLUDE_NEWER_HINT = Hint.of("use --exclude-newer DATE");
+      Hint.of("to use a published wheel, pass `--only-binary` with the package name to asaman");
+  static final Hint EXCLUDE_NEWER_HINT = Hint.of("pass `--exclude-newer` with a date instead");
+  static final Hint FROM_SOURCE_HINT =
+      Hint.of("to build all build dependencies from source, pass `--build-deps=source`");
+  private static final Hint NO_SOURCES_HINT =
+      Hint.of("to use the index for a package, remove it from `[tool.uv.sources]`");
 
   /// A configuration key that asaman ignores, with a hint on what to use instead.
-  private record UnsupportedKey(String name, Hint hint) {}
+  private record UnsupportedKey(String name, Hint hint) {
+    String variableName() {
+      return "UV_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+  }
 
   private static final List<UnsupportedKey> UNSUPPORTED_UV_KEYS =
       List.of(
@@ -33,11 +43,15 @@ public final class UnsupportedSettingDetector {
           new UnsupportedKey("no-build-package", ONLY_BINARY_HINT),
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT),
           new UnsupportedKey(
-              "require-build-hashes", Hint.of("asaman lock pins every build tool by its hash")),
-          new UnsupportedKey("no-sources", Hint.of("remove the source")),
-          new UnsupportedKey("no-sources-package", Hint.of("remove the source")),
-          new UnsupportedKey("dependency-metadata", Hint.of("build tools keep their own metadata")),
-          new UnsupportedKey("find-links", Hint.of("use asaman's --find-links")));
+              "require-build-hashes",
+              Hint.of("use asaman's build lock, which has a hash for every build dependency")),
+          new UnsupportedKey("no-sources", NO_SOURCES_HINT),
+          new UnsupportedKey("no-sources-package", NO_SOURCES_HINT),
+          new UnsupportedKey(
+              "dependency-metadata",
+              Hint.of(
+                  "if a build misses a dependency, add it to the package's `extra-build-requires` setting")),
+          new UnsupportedKey("find-links", Hint.of("pass `--find-links` to asaman instead")));
 
   private static final List<UnsupportedKey> UNSUPPORTED_PIP_KEYS =
       List.of(
@@ -51,27 +65,33 @@ public final class UnsupportedSettingDetector {
   }
 
   public void warn(String location, String setting, Hint... hints) {
-    warnings.add(Message.of("asaman does not apply " + setting, hints).at(location));
+    warn(Message.of("asaman does not apply `" + setting + "`", hints).at(location));
+  }
+
+  void warn(Message warning) {
+    warnings.add(warning);
   }
 
   void checkUv(List<TomlTableReader> files, PackageManagerConfigReader settings) {
     for (TomlTableReader file : files) {
       UNSUPPORTED_UV_KEYS.forEach(key -> warnIfSet(file, key.name(), key.hint()));
       if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
-        warn(file.file(), "exclude-newer of one index", Hint.of("use exclude-newer-package"));
+        warn(
+            Message.of(
+                    "asaman does not apply `exclude-newer` to a single index",
+                    Hint.of("set `exclude-newer-package` for its packages instead"))
+                .at(file.file()));
       }
     }
     Stream.concat(
             UNSUPPORTED_UV_KEYS.stream(),
-            Stream.of(
-                new UnsupportedKey(
-                    "no-binary", Hint.of("to build all build tools, use --build-deps=source"))))
+            Stream.of(new UnsupportedKey("no-binary", FROM_SOURCE_HINT)))
         .filter(key ->
             settings
-                .environmentVariable("UV_" + key.name())
+                .environmentVariable(key.variableName())
                 .filter(value -> !value.matches("(?i)0|false"))
                 .isPresent())
-        .forEach(key -> warn("the environment", "uv's " + key.name(), key.hint()));
+        .forEach(key -> warn("the environment", key.variableName(), key.hint()));
   }
 
   void checkPip(PipConfigReader pip, List<PipOptionLine> options) {
@@ -81,14 +101,14 @@ public final class UnsupportedSettingDetector {
     if (pip.installValue("constraint").isPresent()
         && pip.installValue("build-constraint").isEmpty()) {
       warn(
-          "pip's configuration",
-          "constraint (PIP_CONSTRAINT)",
-          Hint.of("to limit build tools, set PIP_BUILD_CONSTRAINT"));
+          Message.of(
+              "asaman does not apply pip's `constraint` setting (`PIP_CONSTRAINT`)",
+              Hint.of("to constrain build dependencies, set `PIP_BUILD_CONSTRAINT`")));
     }
     options.stream()
         .filter(line ->
             !RequirementsFileOptions.optionValues(List.of(line), PipOption.ONLY_BINARY).isEmpty())
-        .forEach(line -> warn(line.origin().toString(), "this --only-binary", ONLY_BINARY_HINT));
+        .forEach(line -> warn(line.origin().toString(), "--only-binary", ONLY_BINARY_HINT));
   }
 
   public void warnIfSet(TomlTableReader table, String key, Hint... hints) {

@@ -25,7 +25,9 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
     Optional<Path> explicitFile = settings.environmentVariable("UV_CONFIG_FILE").map(Path::of);
     if (explicitFile.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(
-          explicitFile.orElseThrow(), "not found", Hint.of("correct UV_CONFIG_FILE"));
+          explicitFile.orElseThrow(),
+          "uv's configuration file was not found",
+          Hint.of("correct or unset `UV_CONFIG_FILE`"));
     }
     if (explicitFile.isPresent()
         || settings

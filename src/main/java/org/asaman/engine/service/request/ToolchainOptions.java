@@ -2,7 +2,6 @@ package org.asaman.engine.service.request;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
@@ -45,14 +44,14 @@ public record ToolchainOptions(
 
   /// Formats these options as arguments for `asaman lock`, such as `--hermetic` or `--toolchain
   /// gcc=14`.
-  public String toCommandLine() {
+  public List<String> toArguments() {
     return Stream.concat(
             Stream.of("--hermetic").filter(_ -> hermetic),
             spec
                 .map(ToolchainSpec::withoutPython)
                 .filter(compilers -> !hermetic || !compilers.equals(ToolchainSpec.DEFAULT))
-                .map(compilers -> "--toolchain " + compilers)
-                .stream())
-        .collect(Collectors.joining(" "));
+                .stream()
+                .flatMap(compilers -> Stream.of("--toolchain", compilers.toString())))
+        .toList();
   }
 }

@@ -14,6 +14,7 @@ import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectoryLister;
 
@@ -89,8 +90,8 @@ record CheckoutFileSelector(
       AsamanException spellingError =
           AsamanException.badFile(
               realPath,
-              "is spelled " + collector.relativePath(folder) + " in git",
-              Hint.of("rename it, or use a fresh clone"));
+              "the directory is spelled " + collector.relativePath(folder) + " in git",
+              Hint.of("rename it to match git, or use a fresh clone"));
       if (forRelease) {
         throw spellingError;
       }
@@ -140,7 +141,8 @@ record CheckoutFileSelector(
     if (!readable && Files.exists(path)) {
       listener.accept(
           new ProgressEvent.Warning(
-              collector.relativePath(path) + " cannot be read, so the build does not see it"));
+              collector.relativePath(path) + " cannot be read, so the build does not see it",
+              Hint.of("if the build needs it, fix its permissions")));
     }
     return readable;
   }
@@ -189,10 +191,10 @@ record CheckoutFileSelector(
       if (link.startsWith(project)) {
         listener.accept(
             new ProgressEvent.Warning(
-                collector.relativePath(link)
-                    + " links to "
-                    + target
-                    + ", which the build may not read; copy it into the project if the build needs it"));
+                Message.of(
+                        "the build does not see the symlink " + collector.relativePath(link),
+                        Hint.of("if the build needs it, copy the target into the project"))
+                    .withCause("it links to " + target + ", which the build may not read")));
       }
     }
   }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -85,9 +87,12 @@ record GitDirectoryCopier(CheckoutFileCollector collector, Consumer<ProgressEven
     if (Files.exists(gitDirectory.resolve("reftable"))) {
       listener.accept(
           new ProgressEvent.Warning(
-              "the build does not see "
-                  + collector.relativePath(gitDirectory)
-                  + ", because its reftable can hold logins; if it needs it, use git clone --ref-format=files"));
+              Message.of(
+                      "the build does not see " + collector.relativePath(gitDirectory),
+                      Hint.of(
+                          "if the build needs git, clone again with `git clone --ref-format=files`"))
+                  .withCause(
+                      "the repository uses git's reftable format, which can contain credentials")));
       return;
     }
     collector.addFolder(gitDirectory.resolve("refs"));

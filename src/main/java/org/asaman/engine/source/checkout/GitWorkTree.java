@@ -23,6 +23,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
 /// The git work tree that contains a project, or the work tree of a submodule.
@@ -54,7 +55,10 @@ record GitWorkTree(
       Path root, Map<String, String> environment, OperatingSystem operatingSystem) {
     GitRunner git = new GitRunner(root, environment, Duration.ofMinutes(2), 256L << 20);
     if (!git.run("rev-parse", "--show-cdup").isEmpty()) {
-      throw AsamanException.badFile(root.resolve(".git"), "is not a repository");
+      throw AsamanException.badFile(
+          root.resolve(".git"),
+          "this is not a valid git repository",
+          Hint.of("use a fresh clone of the project"));
     }
     Optional<String> head = git.runOptional("rev-parse", "--quiet", "--verify", "HEAD");
     return new GitWorkTree(

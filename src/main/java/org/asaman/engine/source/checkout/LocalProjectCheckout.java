@@ -20,12 +20,15 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
 
 /// A copy of a local project, used as the input of a build. It includes the tracked files and
 /// history of the project's git repository.
 public final class LocalProjectCheckout {
+  private static final Hint SHRINK_HINT =
+      Hint.of("move large data out of the project, or build from a shallow clone");
   private final Path root;
   private final String subdirectory;
   private final SourceTree files;
@@ -91,12 +94,15 @@ public final class LocalProjectCheckout {
           if (workTree.isPresent() && scope != Scope.TRACKED_AND_PROJECT_FOLDER) {
             events.add(
                 new ProgressEvent.Warning(
-                    "the checkout has more than "
-                        + CheckoutFileCollector.LIMITS_DESCRIPTION
-                        + ", so the build sees "
-                        + (withGit
-                            ? "only the files that git tracks"
-                            : "only " + folder + ", without git")));
+                    Message.of(
+                            "the build sees only "
+                                + (withGit
+                                    ? "the files that git tracks"
+                                    : folder + ", without git"),
+                            SHRINK_HINT)
+                        .withCause(
+                            "the checkout has more than "
+                                + CheckoutFileCollector.LIMITS_DESCRIPTION)));
           }
           events.forEach(listener::onEvent);
           return new LocalProjectCheckout(collector, project, workTrees);
@@ -104,10 +110,11 @@ public final class LocalProjectCheckout {
       }
       throw AsamanException.badFile(
           folder,
-          "has more than " + CheckoutFileCollector.LIMITS_DESCRIPTION,
-          Hint.of("move data out of the project, or build a shallow clone"));
+          "the project has more than " + CheckoutFileCollector.LIMITS_DESCRIPTION,
+          SHRINK_HINT);
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be read as a project", e);
+      throw AsamanException.badFile(
+          folder, "failed to read the project", e, Hint.of("check the path and its permissions"));
     }
   }
 
@@ -122,7 +129,9 @@ public final class LocalProjectCheckout {
           .filter(workTree -> workTree.owns(project));
     } catch (AsamanException e) {
       listener.warn(
-          "the build sees only the project's own folder: " + ProblemFormatter.oneLine(e.problem()));
+          Message.of("the build sees only the project directory, without its git repository")
+              .withCause(ProblemFormatter.message(e.problem()))
+              .withHints(Hint.of("if the build needs git, check that `git status` works there")));
       return Optional.empty();
     }
   }

@@ -9,7 +9,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Parses the registry and git dependencies in a `Cargo.lock`. Local crates, which have no `source`
 /// key, are skipped.
 final class CargoLockParser {
-  private static final Hint HINT = Hint.of("tell the maintainers of the package");
+  private static final Hint HINT = Hint.of("report this to the package's maintainers");
 
   private CargoLockParser() {}
 

@@ -153,7 +153,8 @@ record CrateFetcher(
         .filter(file -> file.isAbsolute() && Files.isReadable(file))
         .findFirst()
         .map(file ->
-            TomlTableReader.read(file, MAX_CONFIG_BYTES, Hint.of("correct it"))
+            TomlTableReader.read(
+                    file, MAX_CONFIG_BYTES, Hint.of("correct this Cargo configuration file"))
                 .toToml(REGISTRY_TABLES, SECRET_KEYS));
   }
 
@@ -187,37 +188,36 @@ record CrateFetcher(
         log.lines().map(String::stripTrailing).filter(line -> !line.isEmpty()).toList();
     List<String> logTail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
     return new AsamanException(
-        new Problem.BuildFailed(
-            subject,
-            Message.of("could not fetch its crates").withHints(hintsFor(log)),
-            logTail,
-            "",
-            Optional.empty()));
+        new Problem.BuildFailed(subject, diagnose(log), logTail, "", Optional.empty()));
   }
 
-  private static List<Hint> hintsFor(String log) {
+  private static Message diagnose(String log) {
+    Message failure = Message.of("failed to fetch its Rust crates");
     if (log.contains("asaman: cargo is not installed")) {
-      return List.of(Hint.of("install Rust so that cargo and rustc are on PATH"));
+      return failure.withHints(Hint.of("install Rust so that `cargo` and `rustc` are on PATH"));
     }
     if (log.contains("--locked")) {
-      return List.of(
-          Hint.of(
-              "its Cargo.lock does not fit its Cargo.toml: tell its maintainers, or correct it with a"
-                  + " patch in asaman.toml"));
+      return failure
+          .withCause("its Cargo.lock does not match its Cargo.toml")
+          .withHints(
+              Hint.of("report this to its maintainers, or fix it with the `patches` setting"));
     }
     if (log.contains("lock file version")) {
-      return List.of(Hint.of("its Cargo.lock wants a newer Cargo: install a newer Rust"));
+      return failure
+          .withCause("its Cargo.lock requires a newer Cargo")
+          .withHints(Hint.of("install a newer Rust"));
     }
     if (log.contains("specified without providing")) {
-      return List.of(
-          Hint.of(
-              "one of its crates comes from git without a Cargo.lock, or from a private registry: use a release whose"
-                  + " crates come from Cargo's own registry"));
+      return failure
+          .withCause("a crate comes from git without a Cargo.lock, or from a private registry")
+          .withHints(Hint.of("use a release whose crates come from Cargo's default registry"));
     }
-    return log.contains("failed to select a version")
-        ? List.of(
-            Hint.of(
-                "Cargo's registry lacks a crate that its Cargo.lock lists; check your Cargo configuration"))
-        : List.of();
+    if (log.contains("failed to select a version")) {
+      return failure
+          .withCause("a required crate version is missing from Cargo's registry")
+          .withHints(Hint.of("check the registry in your Cargo configuration"));
+    }
+    return failure.withHints(
+        Hint.of("if Cargo reports a network error, check your connection and proxy"));
   }
 }

@@ -98,14 +98,15 @@ public record CrateVendorer(
     Set<String> folderNames = new HashSet<>();
     for (RegistryCrate crate : crates) {
       if (!folderNames.add(crate.folderName())) {
-        throw vendoringError(request, "its locks pin two different crates " + crate.folderName());
+        throw vendoringError(
+            request, "its Cargo.lock files list two different crates as " + crate.folderName());
       }
       Digest archive =
           findCachedCrate(request, crate)
               .orElseThrow(() ->
                   vendoringError(
                       request,
-                      "no registry has %s %s with the checksum of its Cargo.lock"
+                      "no registry has the crate %s %s with the checksum in Cargo.lock"
                           .formatted(crate.name(), crate.version())));
       vendorTree.addDirectory(crate.folderName(), unpack(crate, archive));
     }
@@ -137,8 +138,9 @@ public record CrateVendorer(
     if (!request.generatedLocks().isEmpty() && !valid) {
       throw AsamanException.badFile(
           request.displayName(),
-          "has a Cargo.lock of its own, and the lock file adds another",
-          Hint.of("run asaman lock again"));
+          "the build lock adds an unexpected Cargo.lock to this package",
+          Hint.of("check who changed the build lock"),
+          Hint.of("then recreate it with `asaman sync --upgrade` or `asaman lock --upgrade`"));
     }
   }
 
@@ -152,7 +154,7 @@ public record CrateVendorer(
             TomlTableReader.parse(
                 request.displayName() + ": " + path,
                 fileReader.read(path, sourceFileDigest(request, path)),
-                Hint.of("tell the maintainers of the package")))
+                Hint.of("report this to the package's maintainers")))
         .toList();
   }
 
@@ -201,7 +203,7 @@ public record CrateVendorer(
         }
         lock = CrateFetcher.findOutput(cargoResult.get(), i + ".lock");
         store.putValue(
-            key, lock.orElseThrow(() -> vendoringError(request, "Cargo made no " + path)));
+            key, lock.orElseThrow(() -> vendoringError(request, "Cargo failed to create " + path)));
       }
       locks.put(path, lock.get());
     }
@@ -249,7 +251,7 @@ public record CrateVendorer(
       Request request, Digest sourceTree, List<String> manifests, List<String> manifestsToLock)
       throws InterruptedException {
     if (offlineLocation.isPresent()) {
-      throw vendoringError(request, "its crates are not all " + offlineLocation.get());
+      throw vendoringError(request, "some of its Rust crates are not " + offlineLocation.get());
     }
     BuildActionResult result =
         newFetcher()
@@ -284,8 +286,8 @@ public record CrateVendorer(
             List.of(),
             "",
             offlineLocation.isPresent()
-                ? Hint.of("run asaman bundle again")
-                : Hint.of("tell its maintainers")));
+                ? Hint.of("create the bundle again with `asaman bundle`")
+                : Hint.of("report this to the package's maintainers")));
   }
 
   /// Unpacks a crate into the cache and returns the directory's digest. Adds the

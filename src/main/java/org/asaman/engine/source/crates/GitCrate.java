@@ -22,16 +22,15 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
   static GitCrate parse(String name, String source) {
     Matcher matcher = SOURCE_PATTERN.matcher(source);
     if (!matcher.matches() || !RegistryCrate.NAME_PATTERN.matcher(name).matches()) {
-      throw new IllegalArgumentException("the crate " + name + " is not pinned to a whole commit");
+      throw new IllegalArgumentException(
+          "the crate " + name + " is not locked to a full git commit hash");
     }
     String repositoryUrl =
         new GitHostAllowlist(List.of())
             .toRepositoryUrl(matcher.group(1))
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "the crate "
-                        + name
-                        + " comes from a git repository that is not on a known code host"));
+                    "the crate " + name + " is not on a known git host, such as GitHub"));
     return new GitCrate(
         name,
         matcher.group(1),

@@ -23,6 +23,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
@@ -47,7 +48,9 @@ record GitCrateVendorer(
             .collect(Collectors.groupingBy(GitCrate::commit, TreeMap::new, Collectors.toList()));
     if (cratesByCommit.size() > MAX_COMMITS) {
       throw AsamanException.badFile(
-          displayName, "has crates from more than " + MAX_COMMITS + " commits");
+          displayName,
+          "the package uses Rust crates from more than " + MAX_COMMITS + " git commits",
+          Hint.of("use its published wheel, or a release with fewer git dependencies"));
     }
     Set<String> configTables = new LinkedHashSet<>();
     cratesByCommit.forEach((commit, commitCrates) -> {
@@ -100,8 +103,10 @@ record GitCrateVendorer(
     if (!missingNames.isEmpty() || treeStore.readEntries(commitTree).containsKey(".asaman")) {
       throw AsamanException.badFile(
           firstCrate.remote(),
-          "does not have the crates of Cargo.lock at " + firstCrate.commit(),
-          Hint.of("tell the maintainers of the package"));
+          Message.of(
+                  "the repository does not have the Rust crates that Cargo.lock lists",
+                  Hint.of("report this to the package's maintainers"))
+              .withDetail("commit: " + firstCrate.commit()));
     }
     return treeStore.merge(commitTree, overlay.store(store));
   }
@@ -127,8 +132,8 @@ record GitCrateVendorer(
     if (offlineLocation.isPresent()) {
       throw AsamanException.badFile(
           crate.remote(),
-          "is not " + offlineLocation.get(),
-          Hint.of("a crate from git needs the network"));
+          "this git repository is not " + offlineLocation.get(),
+          Hint.of("to fetch Rust crates from git, build with network access and no bundle"));
     }
 
     try (CachedGitClone repository =

@@ -19,9 +19,9 @@ public record RegistryCrate(String name, String version, String sha256)
   private static final Pattern PIN_PATTERN = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
 
   public RegistryCrate {
-    requireMatch(NAME_PATTERN, name, "the name of a crate");
-    requireMatch(VERSION_PATTERN, version, "the version of a crate");
-    requireMatch(SHA256_PATTERN, sha256, "a SHA-256");
+    requireMatch(NAME_PATTERN, name, "a valid crate name");
+    requireMatch(VERSION_PATTERN, version, "a valid crate version");
+    requireMatch(SHA256_PATTERN, sha256, "a SHA-256 hash");
   }
 
   private static void requireMatch(Pattern pattern, String text, String description) {
@@ -34,7 +34,8 @@ public record RegistryCrate(String name, String version, String sha256)
   public static RegistryCrate parse(String text) {
     Matcher matcher = PIN_PATTERN.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("'" + text + "' is not NAME VERSION sha256:HASH");
+      throw new IllegalArgumentException(
+          "invalid crate '" + text + "', expected `NAME VERSION sha256:HASH`");
     }
     return new RegistryCrate(matcher.group(1), matcher.group(2), matcher.group(3));
   }

@@ -22,6 +22,8 @@ import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
@@ -148,7 +150,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     try {
       byte[] bytes = Patch.read(patch.file());
       if (!Digest.of(bytes).equals(patch.digest())) {
-        throw new IllegalArgumentException("it was changed while this ran");
+        throw new IllegalArgumentException("the patch file changed while asaman was running");
       }
       editor.applyPatch(bytes);
     } catch (IOException e) {
@@ -163,7 +165,11 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     return new AsamanException(
         new Problem.BadFile(
             settingsFile,
-            description + " does not fit " + sdist.fileName() + ": " + cause.getMessage()),
+            Message.of(
+                    "failed to apply " + description + " to " + sdist.fileName(),
+                    Hint.of(
+                        "update it for this version of the package, or remove it from the settings"))
+                .withCause(String.valueOf(cause.getMessage()))),
         cause);
   }
 

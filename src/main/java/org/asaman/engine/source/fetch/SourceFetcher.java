@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -225,18 +226,16 @@ public record SourceFetcher(
 
   private SdistFile fetchRequirement(RequirementLine line) {
     if (line.listsOnlyWheels()) {
+      List<Hint> hints = new ArrayList<>();
+      line.project().ifPresent(name -> hints.add(SdistFinder.onlyBinaryHint(name.value())));
+      hints.add(
+          Hint.of(
+              "if the package has an sdist, add it to the lock file"
+                  + (line.origin().file().endsWith(".toml")
+                      ? " (`pip lock` needs `--no-binary :all:`)"
+                      : "")));
       throw new AsamanException(
-          Problem.NotFound.unlistedSdist(
-              line.target().toString(),
-              Hint.of(
-                  "it lists only wheels; "
-                      + SdistFinder.onlyBinaryHint(
-                              line.project().map(ProjectName::value).orElse("NAME"))
-                          .oneLine()
-                      + ", or lock an sdist if there is one"
-                      + (line.origin().file().endsWith(".toml")
-                          ? " (pip lock needs --no-binary :all:)"
-                          : ""))));
+          Problem.NotFound.unlistedSdist(line.target().toString(), hints.toArray(Hint[]::new)));
     }
     return switch (line.target()) {
       case RequirementTarget.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
@@ -246,7 +245,7 @@ public record SourceFetcher(
           throw AsamanException.notFound(
               "an sdist or a pinned git commit of " + target,
               "in this file",
-              Hint.of("lock one of these, or build its folder with asaman build FOLDER"));
+              Hint.of("change the requirement to an sdist or to a git URL with a commit hash"));
       case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
       case RequirementTarget.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
@@ -310,7 +309,8 @@ public record SourceFetcher(
 
   private SdistFile importLocalFile(Path path, List<Hash> hashes) {
     if (!Files.isRegularFile(path)) {
-      throw AsamanException.badFile(path, "is not a file", Hint.of("name an sdist"));
+      throw AsamanException.badFile(
+          path, "the sdist is missing or is not a file", Hint.of("check the path"));
     }
     Digest digest = FileDependentResultCache.put(path, store);
     if (!hashes.isEmpty()) {

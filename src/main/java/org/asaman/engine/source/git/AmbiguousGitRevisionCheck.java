@@ -70,7 +70,7 @@ public record AmbiguousGitRevisionCheck(String name) {
     List<String> hashes = findCommitsByHashPrefix(git);
     hashes.forEach(hash -> commitsByMeaning.put("the commit " + hash, Optional.of(hash)));
     if (hashes.isEmpty() && name.matches(COMMIT_HASH_REGEX)) {
-      commitsByMeaning.put("a commit that this clone lacks", Optional.empty());
+      commitsByMeaning.put("a commit that is missing from this clone", Optional.empty());
     }
     return Set.copyOf(commitsByMeaning.values()).size() > 1
         ? List.copyOf(commitsByMeaning.keySet())

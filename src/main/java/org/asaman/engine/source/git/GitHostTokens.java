@@ -25,8 +25,8 @@ final class GitHostTokens {
       if (!entry.matches("[\\w-]+(\\.[\\w-]+)*(:\\d+)?=([^=].*)?")) {
         throw new MachineSetupException(
             AsamanException.usage(
-                ENVIRONMENT_VARIABLE + " has an entry that is not HOST=TOKEN",
-                Hint.of("write github.com=TOKEN, with spaces between the entries")));
+                ENVIRONMENT_VARIABLE + " has an invalid entry, expected `HOST=TOKEN`",
+                Hint.of("write entries such as `github.com=TOKEN`, separated by spaces")));
       }
       String[] hostAndToken = entry.split("=", 2);
       // Skip empty tokens: CI expands a secret to an empty string if the job may not read it.

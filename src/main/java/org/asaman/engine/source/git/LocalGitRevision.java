@@ -132,11 +132,12 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return new AsamanException(
         git.run("rev-parse", "--is-shallow-repository").equals("true")
             ? new Problem.Usage(
-                "this shallow clone lacks '" + revision + "'",
-                Hint.of("run git fetch --depth=1 origin BRANCH-OR-COMMIT, and name FETCH_HEAD"))
+                "the git revision '" + revision + "' is missing from this shallow clone",
+                Hint.of("fetch the branch or commit, as in `git fetch --depth=1 origin main`"),
+                Hint.of("then pass `FETCH_HEAD` as the revision"))
             : new Problem.Usage(
-                "git does not know '" + revision + "'",
-                Hint.of("check the name, or run git fetch")));
+                "unknown git revision '" + revision + "'",
+                Hint.of("check the name, or run `git fetch`")));
   }
 
   /// Extracts files from this commit into `targetRoot`. Skips missing files, and symlinks that

@@ -20,6 +20,7 @@ import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// An sdist that was repacked to be reproducible. All its files get the same timestamp. Apart from
 /// that, only their paths, contents and executable bits affect the archive.
@@ -66,7 +67,11 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       return new CanonicalSdist(
           file, digest, identical ? List.of() : members.describeChanges(epochSecond));
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e);
+      throw AsamanException.badFile(
+          file,
+          "failed to write the sdist",
+          e,
+          Hint.of("check that its directory exists and is writable"));
     }
   }
 
@@ -142,22 +147,22 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       SortedMap<String, Item> canonicalItems = canonicalItems();
       if (!originalOrder.equals(
           originalOrder.stream().sorted(Comparator.naturalOrder()).toList())) {
-        changes.add("put the members in order, by name");
+        changes.add("sorted the members by name");
       }
-      addIfNonZero(changes, "left out %d folder entries", items.size() - canonicalItems.size());
+      addIfNonZero(changes, "removed %d directory entries", items.size() - canonicalItems.size());
       String time = Long.toString(epochSecond);
       long changedTimes =
           headers.values().stream().filter(header -> !header.mtime().equals(time)).count();
-      addIfNonZero(changes, "set the time of %d members", changedTimes);
+      addIfNonZero(changes, "normalized the timestamp of %d members", changedTimes);
       long changedOwners = headers.values().stream().filter(MemberCollector::hasOwner).count();
-      addIfNonZero(changes, "left out the owner of %d members", changedOwners);
+      addIfNonZero(changes, "removed the owner of %d members", changedOwners);
       long changedModes =
           canonicalItems.entrySet().stream()
               .filter(entry -> hasNonCanonicalMode(entry.getKey(), entry.getValue()))
               .count();
-      addIfNonZero(changes, "set the mode of %d members", changedModes);
+      addIfNonZero(changes, "normalized the permissions of %d members", changedModes);
       return changes.isEmpty()
-          ? List.of("encoded the archive again; nothing that can be read from it changed")
+          ? List.of("encoded the archive again without changing its contents")
           : changes;
     }
 

@@ -33,7 +33,7 @@ public final class SourceTreeEditor {
   /// such as a git submodule's placeholder.
   public void addTree(String path, SourceTree tree) {
     if (hasChildren(path)) {
-      throw new IllegalArgumentException("'" + path + "' is there already");
+      throw new IllegalArgumentException("'" + path + "' already exists in the source");
     }
     if (entries.get(path) instanceof Entry.Folder) {
       entries.remove(path);
@@ -45,11 +45,12 @@ public final class SourceTreeEditor {
     for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
       String parent = path.substring(0, slash);
       if (!(entries.get(parent) instanceof Entry.Folder) && entries.containsKey(parent)) {
-        throw new IllegalArgumentException("'" + parent + "' is in the way: it is no folder");
+        throw new IllegalArgumentException(
+            "'" + parent + "' exists in the source, but is not a directory");
       }
     }
     if (hasChildren(path) || entries.putIfAbsent(path, entry) != null) {
-      throw new IllegalArgumentException("'" + path + "' is there already");
+      throw new IllegalArgumentException("'" + path + "' already exists in the source");
     }
   }
 
@@ -66,10 +67,12 @@ public final class SourceTreeEditor {
     String path =
         diff.oldPath()
             .or(diff::newPath)
-            .orElseThrow(() -> new IllegalArgumentException("a change of /dev/null"));
+            .orElseThrow(() ->
+                new IllegalArgumentException("both the old and the new file name are /dev/null"));
     String newPath = diff.newPath().orElse(path);
     if (!newPath.equals(path)) {
-      throw new IllegalArgumentException("'" + path + "' and '" + newPath + "' differ");
+      throw new IllegalArgumentException(
+          "renaming '" + path + "' to '" + newPath + "' is not supported");
     }
     Optional<Entry.File> oldFile = diff.oldPath().map(this::requireFile);
     byte[] newContent;
@@ -88,7 +91,7 @@ public final class SourceTreeEditor {
       }
     } else if (newContent.length > 0) {
       throw new IllegalArgumentException(
-          "'" + path + "' is removed but holds more than the patch says");
+          "the patch deletes '" + path + "', but does not list all of its lines");
     } else {
       entries.remove(path);
     }
@@ -98,6 +101,6 @@ public final class SourceTreeEditor {
     if (entries.get(path) instanceof Entry.File file) {
       return file;
     }
-    throw new IllegalArgumentException("'" + path + "' is not a file of the source");
+    throw new IllegalArgumentException("the source has no file '" + path + "'");
   }
 }

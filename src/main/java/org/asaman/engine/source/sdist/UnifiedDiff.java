@@ -58,10 +58,11 @@ final class UnifiedDiff {
     while (position < lines.size()) {
       String line = lines.get(position);
       if (UNSUPPORTED_HEADER_PATTERN.matcher(line.stripTrailing()).matches()) {
-        throw parseError("'" + line.strip() + "' cannot be applied: only changes of lines can");
+        throw parseError(
+            "'" + line.strip() + "' is not supported: a patch may only change lines of text");
       }
       if (line.startsWith("diff --git ") && awaitingHunks) {
-        throw parseError("the file before has no lines: an empty file cannot be made or removed");
+        throw parseError("creating or deleting an empty file (the previous one) is not supported");
       }
       awaitingHunks = awaitingHunks || FILE_MODE_PATTERN.matcher(line).lookingAt();
       position++;
@@ -74,11 +75,11 @@ final class UnifiedDiff {
       }
     }
     if (awaitingHunks) {
-      throw parseError("the last file has no lines: an empty file cannot be made or removed");
+      throw parseError("creating or deleting an empty file (the last one) is not supported");
     }
     if (files.isEmpty()) {
       position = 0;
-      throw parseError("holds no '--- ' and '+++ ' lines of a unified diff");
+      throw parseError("expected a unified diff, with '--- ' and '+++ ' lines");
     }
     return files;
   }
@@ -91,10 +92,10 @@ final class UnifiedDiff {
     String nextLine = position < lines.size() ? lines.get(position) : "";
     boolean looksLikeHunkLine = !nextLine.isEmpty() && " +-".indexOf(nextLine.charAt(0)) >= 0;
     if (looksLikeHunkLine && !nextLine.startsWith("--- ") && !nextLine.startsWith("-- ")) {
-      throw parseError("a line beyond the numbers that its hunk says");
+      throw parseError("the hunk has more lines than its '@@' header states");
     }
     if (hunks.isEmpty()) {
-      throw parseError("a file without a hunk ('@@ … @@')");
+      throw parseError("expected a hunk, starting with '@@', after the file names");
     }
     return hunks;
   }
@@ -102,7 +103,7 @@ final class UnifiedDiff {
   private Hunk parseHunk() {
     Matcher header = HUNK_HEADER_PATTERN.matcher(lines.get(position));
     if (!header.matches()) {
-      throw parseError("a hunk that does not begin with '@@ -LINE,COUNT +LINE,COUNT @@'");
+      throw parseError("invalid hunk header, expected '@@ -LINE,COUNT +LINE,COUNT @@'");
     }
     position++;
     int oldCount = parseCount(header.group(2));
@@ -123,7 +124,7 @@ final class UnifiedDiff {
         }
         case '-' -> oldLines.add(line.substring(1));
         case '+' -> newLines.add(line.substring(1));
-        default -> throw parseError("a hunk that is cut short");
+        default -> throw parseError("the hunk has fewer lines than its '@@' header states");
       }
       position++;
       if (position < lines.size() && lines.get(position).startsWith("\\")) {
@@ -133,7 +134,7 @@ final class UnifiedDiff {
       }
     }
     if (oldLines.size() != oldCount || newLines.size() != newCount) {
-      throw parseError("a hunk with other numbers of lines than it says");
+      throw parseError("the hunk's line counts do not match its '@@' header");
     }
     return new Hunk(Integer.parseInt(header.group(1)), oldLines, newLines);
   }
@@ -162,7 +163,8 @@ final class UnifiedDiff {
     String path = name.replaceFirst("^[^/]*/", "");
     List<String> segments = List.of(path.split("/", -1));
     if (name.startsWith("\"") || segments.stream().anyMatch(Set.of("", ".", "..")::contains)) {
-      throw parseError("'" + name + "' is not a plain name of a file of the source");
+      throw parseError(
+          "'" + name + "' must be an unquoted path inside the source, without '.' or '..'");
     }
     return Optional.of(path);
   }
@@ -180,7 +182,7 @@ final class UnifiedDiff {
       int index = findNearestMatch(fileLines, hunk.oldLines(), expectedIndex, minIndex);
       if (index < 0) {
         throw new IllegalArgumentException(
-            "hunk " + (i + 1) + " (line " + hunk.oldStart() + ") does not fit");
+            "hunk " + (i + 1) + " (line " + hunk.oldStart() + ") does not match the file");
       }
       fileLines.subList(index, index + hunk.oldLines().size()).clear();
       fileLines.addAll(index, hunk.newLines());
