@@ -32,6 +32,16 @@ public record SkippedDependencyReport(
         List.of(), List.of(), List.of(), List.of(), packages, List.of());
   }
 
+  /// Returns a copy whose notes do not point out uv's default groups. If no other group was
+  /// skipped, the copy has no note about groups.
+  public SkippedDependencyReport withoutUvDefaultGroups() {
+    return uvDefaultGroups.containsAll(unselectedGroups)
+        ? new SkippedDependencyReport(
+            List.of(), List.of(), List.of(), byExtra, byMarker, localProjects)
+        : new SkippedDependencyReport(
+            unselectedGroups, List.of(), byGroup, byExtra, byMarker, localProjects);
+  }
+
   /// Returns true if the package was left out because its group or extra was not selected.
   public boolean isOmittedByGroupOrExtra(Release release) {
     return byGroup.contains(release.displayName()) || byExtra.contains(release.displayName());

@@ -171,7 +171,11 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
                   + request.input()));
     }
     if (!recorded.isSynced() || !sameSelection) {
-      omissions.groupAndExtraNotes(request.input()).forEach(listener::note);
+      // A sync that installs has its own warning about uv's `default-groups` setting.
+      boolean warnsOfDefaultGroups = request.install().isPresent() && uv.setsDefaultGroups();
+      SkippedDependencyReport report =
+          warnsOfDefaultGroups ? omissions.withoutUvDefaultGroups() : omissions;
+      report.groupAndExtraNotes(request.input()).forEach(listener::note);
     }
   }
 }

@@ -158,6 +158,10 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return unapplied.warnings();
   }
 
+  boolean setsDefaultGroups() {
+    return files.stream().anyMatch(file -> file.has("default-groups"));
+  }
+
   public boolean hasPreview() {
     return isUvProject()
         && (isOn("UV_PREVIEW", "preview")
