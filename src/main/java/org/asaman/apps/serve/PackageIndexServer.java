@@ -20,6 +20,7 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -234,8 +236,13 @@ public final class PackageIndexServer implements AutoCloseable {
         : MAX_CONNECTIONS;
   }
 
+  /// Returns true for `localhost` and literal loopback addresses. Never resolves a name, because
+  /// its owner controls the answer.
   private static boolean isLoopbackHost(String host) {
-    return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
+    return host.equals("localhost")
+        || ExceptionTranslator.tryParse(() -> InetAddress.ofLiteral(host))
+            .filter(InetAddress::isLoopbackAddress)
+            .isPresent();
   }
 
   /// Rejects requests whose `Host` header is not a loopback host. This guards against DNS

@@ -361,16 +361,24 @@ final class PackageIndexServerTest {
   @Test
   void returns421ForUnknownHostHeader() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
-    try (java.net.Socket socket = new java.net.Socket("127.0.0.1", server.port())) {
-      socket.setSoTimeout(20_000);
-      socket
-          .getOutputStream()
-          .write(
-              "GET /simple/tool/ HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n"
-                  .getBytes(StandardCharsets.US_ASCII));
-      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+    for (String host : List.of("evil.example", "127.evil.example", "127.0.0.1.evil.example:80")) {
+      assertThat(getWithHostHeader(host))
+          .as(host)
           .startsWith("HTTP/1.1 421 ")
           .doesNotContain(CLEAN_WHEEL);
+    }
+    for (String host : List.of("localhost", "127.0.0.2:80", "[::1]:80")) {
+      assertThat(getWithHostHeader(host)).as(host).startsWith("HTTP/1.1 200 ");
+    }
+  }
+
+  private String getWithHostHeader(String host) throws IOException {
+    String request =
+        "GET /simple/tool/ HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+    try (java.net.Socket socket = new java.net.Socket("127.0.0.1", server.port())) {
+      socket.setSoTimeout(20_000);
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
