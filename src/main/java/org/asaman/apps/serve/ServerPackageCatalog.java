@@ -112,6 +112,10 @@ final class ServerPackageCatalog {
       }
       return entry.cachedListing.listing();
     } finally {
+      if (entry.cachedListing.cacheWeight() == 0) {
+        // The first fetch failed. The size limit does not count this entry, so it must not stay.
+        cacheEntries.remove(name, entry);
+      }
       entry.lock.unlock();
     }
   }

@@ -324,6 +324,15 @@ final class PackageIndexServerTest {
   }
 
   @Test
+  void keepsNoCacheEntryWhenFirstUpstreamRequestFails() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    upstreamIndex.failing("/simple/tool/", new FakeIndex.Fault.Status(403, Map.of()));
+    assertThat(get("/simple/tool/").statusCode()).isEqualTo(502);
+    assertThat(server).extracting("catalog.cacheEntries").isEqualTo(Map.of());
+    assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void servesCachedPageWhenUpstreamIndexFails() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
