@@ -76,7 +76,7 @@ final class LiteralOnlyVersionModuleRule implements HarmlessDifferenceRule {
     // An import justifies the new module only if it asks for build information, such as the
     // version. Any other import could be an optional hook for local settings.
     boolean isImportedOnlyForBuildInfo =
-        !importedNames.isEmpty()
+        trees.expectedImports.get().hasKnownImportOf(path)
             && (!importedNames.contains("")
                 || publishedVariables.keySet().stream()
                     .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()))

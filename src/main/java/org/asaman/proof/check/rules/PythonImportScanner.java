@@ -20,8 +20,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 final class PythonImportScanner {
   private static final int MAX_SEARCHES = 20;
 
-  /// A placeholder that matches every import. Used when a module cannot be tokenized or the search
-  /// limit is reached.
+  /// A placeholder that matches every import. Used when a module is too large to read or cannot be
+  /// tokenized, or when the search limit is reached.
   private static final String UNKNOWN_IMPORT = "?";
 
   private final FileTree files;
@@ -67,6 +67,15 @@ final class PythonImportScanner {
     return importedNames;
   }
 
+  /// Returns true if the scan found an import of the module at `path`. Unlike the other methods,
+  /// ignores modules whose imports are unknown.
+  boolean hasKnownImportOf(String path) {
+    String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
+    return findImportsCached(moduleName, path::equals).stream()
+        .filter(dottedName -> !dottedName.equals(UNKNOWN_IMPORT))
+        .anyMatch(dottedName -> List.of(dottedName.split("\\.")).contains(moduleName));
+  }
+
   private Set<String> findImportsCached(String searchTerm, Predicate<String> isIgnoredPath) {
     if (!importsBySearchTerm.containsKey(searchTerm)
         && importsBySearchTerm.size() >= MAX_SEARCHES) {
@@ -85,7 +94,9 @@ final class PythonImportScanner {
     Set<String> importedNames = new HashSet<>();
     for (String path : paths) {
       String text = files.readText(path);
-      if (text.contains(searchTerm)) {
+      if (text.isEmpty() && files.readBytes(path).isEmpty()) {
+        importedNames.add(UNKNOWN_IMPORT);
+      } else if (text.contains(searchTerm)) {
         try {
           extractImportedNames(PythonTokenizer.tokenize(text), searchTerm).stream()
               .filter(dottedName -> dottedName.contains(searchTerm))
