@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
   private static final int MO_HEADER_BYTES = 28;
   private static final Pattern PO_LINE_PATTERN =
       Pattern.compile("(?s)(msgctxt|msgid|msgid_plural|msgstr(?:\\[\\d+])?)?\\s*\"(.*)\"");
+  private static final Pattern PLURAL_COUNT_PATTERN =
+      Pattern.compile("(?i)^Plural-Forms:\\s*nplurals\\s*=\\s*(\\d{1,9})");
+  private static final int DEFAULT_PLURAL_COUNT = 2;
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\\\\(.)");
 
   /// Matches the catalog header fields that gettext compilers add or rewrite. The `Plural-Forms`
@@ -63,12 +67,23 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
       return false;
     }
     String header = Objects.requireNonNullElse(compiledMessages.remove(""), "");
-    Set<String> poHeaderFields = new HashSet<>();
-    for (PoMessage message : parsePoFile(poContent)) {
+    List<PoMessage> messages = parsePoFile(poContent);
+    Set<String> poHeaderFields = new LinkedHashSet<>();
+    messages.stream()
+        .filter(message -> message.key.isEmpty())
+        .flatMap(message -> String.join("", message.translatedForms).lines())
+        .forEach(poHeaderFields::add);
+    // If the source declares no count, Babel uses that of the locale and writes it to the header.
+    int pluralCount =
+        Stream.concat(poHeaderFields.stream(), header.lines())
+            .flatMap(field -> PLURAL_COUNT_PATTERN.matcher(field).results())
+            .map(match -> Integer.parseInt(match.group(1)))
+            .findFirst()
+            .orElse(DEFAULT_PLURAL_COUNT);
+    for (PoMessage message : messages) {
       String key = message.key.toString();
-      if (key.isEmpty()) {
-        String.join("", message.translatedForms).lines().forEach(poHeaderFields::add);
-      } else if (!message.matchesCompiledTranslation(compiledMessages.remove(key))) {
+      if (!key.isEmpty()
+          && !message.matchesCompiledTranslation(compiledMessages.remove(key), pluralCount)) {
         return false;
       }
     }
@@ -175,7 +190,7 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
       this.isFuzzy = isFuzzy;
     }
 
-    boolean matchesCompiledTranslation(@Nullable String compiledTranslation) {
+    boolean matchesCompiledTranslation(@Nullable String compiledTranslation, int pluralCount) {
       if (compiledTranslation == null) {
         return isFuzzy || translatedForms.stream().anyMatch(StringBuilder::isEmpty);
       }
@@ -183,6 +198,10 @@ final class CompiledGettextCatalogRule implements HarmlessDifferenceRule {
       List<String> untranslatedForms =
           List.of(key.substring(key.indexOf("\4") + 1).split("\0", -1));
       String[] compiledForms = compiledTranslation.split("\0", -1);
+      // msgfmt writes every form, and Babel drops only those beyond the catalog's plural count.
+      if (compiledForms.length < Math.min(translatedForms.size(), pluralCount)) {
+        return false;
+      }
       return IntStream.range(0, compiledForms.length)
           .allMatch(i -> {
             String form = i < translatedForms.size() ? translatedForms.get(i).toString() : "";

@@ -350,6 +350,27 @@ class WheelToSdistComparerTest {
   }
 
   @Test
+  void allowsMoFileToDropOnlySurplusPluralForms() throws IOException {
+    String message =
+        "msgid \"cat\"\nmsgid_plural \"cats\"\nmsgstr[0] \"a\"\nmsgstr[1] \"b\"\nmsgstr[2] \"c\"\n";
+    String key = "cat\0cats";
+    String path = "tool/xx.mo";
+    String singleFormCatalog = createMoFile("", key, "Plural-Forms: nplurals=1; plural=0;", "a");
+    sdistFiles.put("src/tool/xx.po", message);
+    addAndAssertAccepted(path, createMoFile(key, "a\0b\0c")); // msgfmt
+    addAndAssertAccepted(path, createMoFile(key, "a\0b")); // Babel without a locale
+    addAndAssertAccepted(path, singleFormCatalog); // Babel for Japanese
+    assertFinding(FindingType.GENERATED_FILE, path, createMoFile(key, "a"));
+
+    sdistFiles.put(
+        "src/tool/xx.po",
+        "msgid \"\"\nmsgstr \"Plural-Forms: nplurals=3; plural=n%3;\"\n" + message);
+    addAndAssertAccepted(path, createMoFile(key, "a\0b\0c"));
+    assertFinding(FindingType.GENERATED_FILE, path, createMoFile(key, "a\0b"));
+    assertFinding(FindingType.GENERATED_FILE, path, singleFormCatalog);
+  }
+
+  @Test
   void comparesGzippedFileWithUncompressedSource() throws IOException {
     sdistFiles.put("src/tool/a.json", "{}");
     addAndAssertAccepted("tool/a.json.gz", gzip("{}"));
