@@ -56,7 +56,10 @@ record FileDownloadHandler(
       response.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.OCTET_STREAM_TYPE);
       response.send(metadata.get());
     } else {
-      HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
+      HttpResponseSender.sendError(
+          response,
+          Status.NOT_FOUND_404,
+          "file not found in the index, check the project and file name");
     }
   }
 

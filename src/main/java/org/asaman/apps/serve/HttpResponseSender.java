@@ -79,7 +79,9 @@ final class HttpResponseSender {
         if (start >= end) {
           response.header(HeaderNames.CONTENT_RANGE, "bytes */" + size);
           sendError(
-              response, Status.REQUESTED_RANGE_NOT_SATISFIABLE_416, "it has " + size + " bytes");
+              response,
+              Status.REQUESTED_RANGE_NOT_SATISFIABLE_416,
+              "invalid Range header for a file of " + size + " bytes");
           return;
         }
         response.status(Status.PARTIAL_CONTENT_206);

@@ -38,6 +38,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -171,8 +172,8 @@ public final class PackageIndexServer implements AutoCloseable {
                   ? httpException.status()
                   : Status.INTERNAL_SERVER_ERROR_500,
               e instanceof HttpException
-                  ? "this request is not understood"
-                  : "something went wrong");
+                  ? "invalid HTTP request, see the server's log for the cause"
+                  : "internal server error, see the server's log for the cause");
         });
     this.server = start(listenOptions, routing);
     this.workers =
@@ -216,13 +217,9 @@ public final class PackageIndexServer implements AutoCloseable {
     } catch (IOException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "cannot listen on "
-                  + listenOptions.host()
-                  + ":"
-                  + listenOptions.port()
-                  + ": "
-                  + e.getMessage(),
-              Hint.of("choose another --port or --host")),
+              Message.of("cannot listen on " + listenOptions.host() + ":" + listenOptions.port())
+                  .withCause(ProblemFormatter.describe(e))
+                  .withHints(Hint.of("pass another `--port` or `--host`"))),
           e);
     }
     return config.build().start();
@@ -256,7 +253,7 @@ public final class PackageIndexServer implements AutoCloseable {
       HttpResponseSender.sendError(
           response,
           Status.MISDIRECTED_REQUEST_421,
-          "this server is only for its own machine; others need --host");
+          "this server only accepts requests for localhost, unless it is started with `--host`");
     }
   }
 
@@ -347,7 +344,8 @@ public final class PackageIndexServer implements AutoCloseable {
     void send(ServerRequest request, ServerResponse response) throws IOException {
       String requestedPath = request.path().path().replaceFirst("^/*" + urlPrefix, "");
       if (requestedPath.indexOf('\0') >= 0) {
-        HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
+        HttpResponseSender.sendError(
+            response, Status.NOT_FOUND_404, "file not found, check the URL");
         return;
       }
       Path file = root.resolve(requestedPath).normalize();
@@ -359,7 +357,8 @@ public final class PackageIndexServer implements AutoCloseable {
       }
       Path fileToSend = isDirectory ? file.resolve("index.html") : file;
       if (!fileToSend.startsWith(root.normalize()) || !Files.isRegularFile(fileToSend)) {
-        HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "there is no such file");
+        HttpResponseSender.sendError(
+            response, Status.NOT_FOUND_404, "file not found, check the URL");
         return;
       }
       String name = fileToSend.toString();

@@ -58,12 +58,19 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
         .post("/api/queue", requireToken(this::enqueueRelease))
         .post(
             "/api/wheels/{sha256}/again",
-            requireToken(createWheelUpdateHandler(database::requeueIfFinished)))
-        .delete("/api/queue/{sha256}", requireToken(createWheelUpdateHandler(database::cancel)))
+            requireToken(
+                createWheelUpdateHandler(
+                    database::requeueIfFinished,
+                    "no finished or cancelled wheel has this SHA-256")))
+        .delete(
+            "/api/queue/{sha256}",
+            requireToken(
+                createWheelUpdateHandler(
+                    database::cancel, "no queued or running wheel has this SHA-256")))
         .any(
             "/api/*",
             (_, response) ->
-                sendError(response, Status.NOT_FOUND_404, "the API has no such route"));
+                sendError(response, Status.NOT_FOUND_404, "unknown API route, see /openapi.json"));
   }
 
   private void sendServerState(ServerResponse response) {
@@ -91,7 +98,11 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
             .filter(matchLevel -> resultParameter.equals(Optional.of(matchLevel.toString())))
             .findFirst();
     if (result.isEmpty() && resultParameter.isPresent()) {
-      sendError(response, Status.BAD_REQUEST_400, "'" + resultParameter.get() + "' is no result");
+      sendError(
+          response,
+          Status.BAD_REQUEST_400,
+          "invalid result '%s', expected one of %s"
+              .formatted(resultParameter.get(), List.of(WheelMatchLevel.values())));
     } else {
       sendJson(
           response,
@@ -108,7 +119,10 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
             .map(name -> database.findByProject(name.value()))
             .orElse(List.of());
     if (projectWheels.isEmpty()) {
-      sendError(response, Status.NOT_FOUND_404, "no wheel of such a project is known");
+      sendError(
+          response,
+          Status.NOT_FOUND_404,
+          "no wheel of this project has been queued, add a release with POST /api/queue");
     } else {
       sendJson(response, toJson(projectWheels));
     }
@@ -120,7 +134,10 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     if (report.isPresent()) {
       sendJson(response, report.get());
     } else {
-      sendError(response, Status.NOT_FOUND_404, "there is no result for this wheel");
+      sendError(
+          response,
+          Status.NOT_FOUND_404,
+          "there is no result for this wheel, check its SHA-256 and GET /api/queue");
     }
   }
 
@@ -147,12 +164,13 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
   /// 404 otherwise.
   ///
   /// @param updateWheel takes the wheel's SHA-256, and returns true if the wheel was updated
-  private static Handler createWheelUpdateHandler(Predicate<String> updateWheel) {
+  private static Handler createWheelUpdateHandler(
+      Predicate<String> updateWheel, String notFoundMessage) {
     return (request, response) -> {
       if (updateWheel.test(request.path().pathParameters().get("sha256"))) {
         response.status(Status.NO_CONTENT_204).send();
       } else {
-        sendError(response, Status.NOT_FOUND_404, "there is no such wheel in this state");
+        sendError(response, Status.NOT_FOUND_404, notFoundMessage);
       }
     };
   }
@@ -160,7 +178,10 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
   private void enqueueRelease(ServerRequest request, ServerResponse response) throws IOException {
     Optional<String> requestedRelease = readRequestedRelease(request);
     if (requestedRelease.isEmpty()) {
-      sendError(response, Status.BAD_REQUEST_400, "write {\"release\": \"NAME==VERSION\"}");
+      sendError(
+          response,
+          Status.BAD_REQUEST_400,
+          "invalid request body, expected {\"release\": \"NAME==VERSION\"}");
       return;
     }
     try {
@@ -175,7 +196,10 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
             JsonMapper.shared().createObjectNode().put("sha256", hashes.getFirst()).toString());
         return;
       }
-      sendError(response, Status.NOT_FOUND_404, "the index has no file of " + release);
+      sendError(
+          response,
+          Status.NOT_FOUND_404,
+          "the index has no file of " + release + " for this server's platform and Python");
     } catch (AsamanException e) {
       if (!(e.problem() instanceof Problem.NotFound)) {
         throw e;
@@ -208,7 +232,7 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
         sendError(
             response,
             Status.UNAUTHORIZED_401,
-            "this needs the token that asaman serve --new-token prints");
+            "missing or invalid bearer token, create one with `asaman serve --new-token`");
       }
     };
   }

@@ -46,7 +46,8 @@ record SimpleIndexApiHandler(
     }
     Optional<ServerPackageCatalog.ProjectListing> listing = name.flatMap(catalog::findProject);
     if (listing.isEmpty()) {
-      HttpResponseSender.sendError(response, Status.NOT_FOUND_404, "the index has no such project");
+      HttpResponseSender.sendError(
+          response, Status.NOT_FOUND_404, "the index has no such project, check its name");
       return;
     }
     String contentType = negotiateContentType(request);

@@ -161,7 +161,11 @@ record StatusPageHandler(
     String name = ProjectName.normalize(request.path().pathParameters().get("name"));
     List<WheelVerificationRow> projectWheels = database.findByProject(name);
     if (projectWheels.isEmpty()) {
-      sendNoticePage(response, Status.NOT_FOUND_404, name, "Nobody asked for a wheel of it yet.");
+      sendNoticePage(
+          response,
+          Status.NOT_FOUND_404,
+          name,
+          "This project has no results yet. Install it from this index to have it verified.");
     } else {
       sendPage(
           response,

@@ -20,10 +20,13 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// The PEM files that hold a TLS certificate chain and its private key. Both paths may name the
 /// same file.
 record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
+  private static final Hint CERTIFICATE_HINT =
+      Hint.of("pass an X.509 certificate in PEM format with `--tls-cert`");
   private static final Pattern PEM_BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
@@ -31,7 +34,7 @@ record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
     List<X509Certificate> chain = readCertificateChain();
     if (chain.isEmpty()) {
       throw AsamanException.badFile(
-          certificateFile, "holds no certificate", Hint.of("use a PEM file"));
+          certificateFile, "the file contains no TLS certificate", CERTIFICATE_HINT);
     }
     return Tls.builder().privateKey(readPrivateKey()).privateKeyCertChain(chain).build();
   }
@@ -50,7 +53,7 @@ record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
           .toList();
     } catch (GeneralSecurityException _) {
       throw AsamanException.badFile(
-          certificateFile, "holds a broken certificate", Hint.of("use a PEM file"));
+          certificateFile, "the file contains an invalid TLS certificate", CERTIFICATE_HINT);
     }
   }
 
@@ -61,7 +64,9 @@ record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
             .findFirst()
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    keyFile, "holds no private key", Hint.of("name its file with --tls-key")));
+                    keyFile,
+                    "the file contains no private key",
+                    Hint.of("pass the PEM file of the TLS key with `--tls-key`")));
     if (block.group(1).equals("PRIVATE KEY")) {
       byte[] keyBytes = Base64.getMimeDecoder().decode(block.group(2).strip());
       for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
@@ -75,8 +80,20 @@ record TlsCertificateAndKeyFiles(Path certificateFile, Path keyFile) {
     }
     throw AsamanException.badFile(
         keyFile,
-        "holds a key in a form that asaman does not read",
-        Hint.of("convert it: openssl pkcs8 -topk8 -nodes -in " + keyFile + " -out new.key"));
+        Message.of("unsupported format of the TLS private key")
+            .withCause("expected an unencrypted RSA, EC or EdDSA key in PKCS #8 format")
+            .withHints(
+                Hint.command(
+                    "to convert the key, run",
+                    "openssl",
+                    "pkcs8",
+                    "-topk8",
+                    "-nocrypt",
+                    "-in",
+                    keyFile,
+                    "-out",
+                    "new.key"),
+                Hint.of("then pass `--tls-key new.key`")));
   }
 
   private static Stream<MatchResult> readPemBlocks(Path file) {

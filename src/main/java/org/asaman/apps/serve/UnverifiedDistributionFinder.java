@@ -56,7 +56,7 @@ record UnverifiedDistributionFinder(
         .forEach(file ->
             file.version(name)
                 .map(version ->
-                    reasonsByVersion.getOrDefault(version, "has no wheel that is proven"))
+                    reasonsByVersion.getOrDefault(version, "this version has no verified wheel"))
                 .filter(reason -> !reason.isEmpty())
                 .ifPresent(reason -> reasonsByFile.put(file, reason)));
     return reasonsByFile;

@@ -14,9 +14,9 @@ public enum UnverifiedWheelServingPolicy {
   /// Returns a sentence that explains this policy to users.
   public String description() {
     return switch (this) {
-      case WARN -> "Wheels that are not proven are served too, and flagged here.";
-      case AVOID -> "Wheels that are not proven are installed only if they are pinned.";
-      case STRICT -> "Wheels that are not proven are refused.";
+      case WARN -> "Unverified wheels are served too, and flagged here.";
+      case AVOID -> "Unverified wheels are installed only if their exact version is required.";
+      case STRICT -> "Unverified wheels are refused.";
     };
   }
 

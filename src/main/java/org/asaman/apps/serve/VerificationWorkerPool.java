@@ -100,7 +100,7 @@ final class VerificationWorkerPool implements AutoCloseable {
       update.run();
       return true;
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.logError("the database does not answer", e);
+      log.logError("failed to update the database", e);
       return false;
     }
   }
@@ -119,7 +119,10 @@ final class VerificationWorkerPool implements AutoCloseable {
     try {
       if (wheel.attempts() > MAX_VERIFY_ATTEMPTS) {
         saveVerificationResult(
-            wheel, workerId, createUnknownResult(wheel, "ended the server each time"));
+            wheel,
+            workerId,
+            createUnknownResult(
+                wheel, "the server stopped during each attempt to verify it, see its log"));
         return;
       }
       if (wheel.isSdist()) {
@@ -147,7 +150,7 @@ final class VerificationWorkerPool implements AutoCloseable {
       throw e;
     } catch (RuntimeException | Error e) {
       log.logError(wheel.filename(), e);
-      failureReason = "an error of asaman: " + e;
+      failureReason = "internal error in asaman, please report it: " + e;
       isTransient = true;
     }
     if (isTransient && wheel.attempts() < MAX_VERIFY_ATTEMPTS) {

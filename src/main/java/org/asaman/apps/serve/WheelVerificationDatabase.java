@@ -19,6 +19,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.result.FindingType;
@@ -119,10 +120,12 @@ public final class WheelVerificationDatabase implements AutoCloseable {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new AsamanException(
           new Problem.Usage(
-              "the database cannot be opened: " + reason,
-              isPostgres
-                  ? Hint.of("check --database")
-                  : Hint.of("choose another folder with --data")),
+              Message.of("failed to open the server's database")
+                  .withCause(reason)
+                  .withHints(
+                      isPostgres
+                          ? Hint.of("check the `--database` URL, and that PostgreSQL is running")
+                          : Hint.of("check its permissions, or pass another `--data` directory"))),
           e);
     }
   }

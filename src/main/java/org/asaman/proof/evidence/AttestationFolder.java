@@ -201,7 +201,9 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
     for (Path segment : root.relativize(target)) {
       if (!directory.equals(root) && Files.isSymbolicLink(directory)) {
         throw AsamanException.badFile(
-            directory, "is a link to another place", Hint.of("remove it"));
+            directory,
+            "refusing to write attestations through a symbolic link",
+            Hint.of("find out who created the link, and remove it"));
       }
       directory = directory.resolve(segment);
     }
@@ -217,6 +219,10 @@ public record AttestationFolder(Path root, AttestationAuthor author) {
   }
 
   private AsamanException createWriteError(IOException e) {
-    return AsamanException.badFile(root, "cannot be written", e, Hint.of("name another folder"));
+    return AsamanException.badFile(
+        root,
+        "failed to write the attestations",
+        e,
+        Hint.of("check the directory's permissions, or choose another directory"));
   }
 }

@@ -105,7 +105,7 @@ record AttestationHtmlPageFormatter(
     [[tool.asaman.trust.builder]]
     name = "..."
     key = "%s"
-    evidence = "the address of this page"</pre>
+    evidence = "the URL of this page"</pre>
     """
         .formatted(authorKey);
   }

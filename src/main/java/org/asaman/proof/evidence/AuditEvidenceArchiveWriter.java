@@ -131,7 +131,7 @@ public final class AuditEvidenceArchiveWriter {
       AtomicFile.write(target, out -> Files.copy(temporaryArchive, out));
     } catch (IOException e) {
       throw AsamanException.badFile(
-          target, "cannot be written", e, Hint.of("name another file with -o"));
+          target, "failed to write the archive", e, Hint.of("pass another path with `-o`"));
     }
   }
 }

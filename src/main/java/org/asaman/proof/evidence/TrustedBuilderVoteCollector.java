@@ -25,6 +25,7 @@ import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -98,9 +99,10 @@ public record TrustedBuilderVoteCollector(
         .filter(builder ->
             !unreachableBuilders.contains(builder.name())
                 && !buildersWithAttestations.contains(builder.name()))
-        .map(builder -> "no evidence of " + builder.name() + " on any of these wheels in ")
-        .forEach(
-            messagePrefix -> listener.warn(messagePrefix + "the place that your settings name"));
+        .forEach(builder ->
+            listener.warn(
+                "trusted builder " + builder.name() + " has no signed results for these wheels",
+                Hint.of("check the builder's `evidence` URL and `key` in your settings")));
   }
 
   /// The oldest version of asaman's verification rules whose machine code proofs are trusted. Older
@@ -206,7 +208,10 @@ public record TrustedBuilderVoteCollector(
         lastRejection = Optional.of(e);
       } catch (AsamanException e) {
         if (unreachableBuilders.add(builderName)) {
-          listener.warn("no evidence of " + builderName + ": " + describeFetchError(e.problem()));
+          listener.warn(
+              Message.of("failed to download the signed results of trusted builder " + builderName)
+                  .withCause(describeFetchError(e.problem()))
+                  .withHints(Hint.of("check the builder's `evidence` URL, or try again later")));
         }
       }
     }
@@ -215,7 +220,7 @@ public record TrustedBuilderVoteCollector(
             builderName,
             Optional.empty(),
             lastRejection
-                .map(e -> "its evidence " + e.getMessage() + " (" + e.reason() + ")")
+                .map(e -> "its signed result " + e.getMessage() + " (" + e.reason() + ")")
                 .orElse(""),
             Optional.empty(),
             Optional.empty(),
@@ -223,12 +228,10 @@ public record TrustedBuilderVoteCollector(
             lastRejection.isPresent()));
   }
 
-  /// Formats a failed attestation download as one line. Omits the error's hint, which applies only
-  /// to package indexes.
-  private static String describeFetchError(Problem problem) {
-    return problem instanceof Problem.IndexFailed(String url, Message message)
-        ? url + ": " + message.withoutHints().oneLine()
-        : ProblemFormatter.oneLine(problem);
+  /// Describes a failed attestation download, without hints that apply only to package indexes.
+  private static Message describeFetchError(Problem problem) {
+    Message message = ProblemFormatter.message(problem);
+    return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
   }
 
   /// Downloads the wheel that a trusted builder produced when its bytes differ from the local
@@ -310,7 +313,7 @@ public record TrustedBuilderVoteCollector(
       }
     } else if (!provenance.sha256().equals(query.sha256())) {
       result = WheelMatchLevel.DIFFERS;
-      description = "built other bytes from the same source";
+      description = "built a different wheel from the same source";
       String path =
           statement.path().replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL_SUFFIX);
       differingWheel =

@@ -34,6 +34,8 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipOption;
@@ -149,7 +151,8 @@ public final class BaselineLockFileReader {
   private List<DependencyToVerify> readBaselineFromFile(
       InterpreterFilteredRequirements input, Path baselineFile) throws IOException {
     listener.note(
-        "settings are not compared, as " + baseline + " is a file and not a git revision");
+        "settings are not compared, as " + baseline + " is a file and not a git revision",
+        Hint.of("to detect changed settings too, compare with a git revision"));
     InterpreterFilteredRequirements baselineInput =
         readRequirements(
             baselineFile,
@@ -159,7 +162,7 @@ public final class BaselineLockFileReader {
     for (Path file : baselineInput.file().files()) {
       for (Path currentFile : input.file().files()) {
         if (Files.exists(currentFile) && Files.isSameFile(file, currentFile)) {
-          return treatAllAsNew(input, baseline + " includes today's " + currentFile);
+          return treatAllAsNew(input, baseline + " includes the current " + currentFile);
         }
       }
     }
@@ -167,7 +170,7 @@ public final class BaselineLockFileReader {
     return checkIndexesUnchanged(
             input, listIndexOptions(baselineInput).toList(), listIndexOptions(input).toList())
         ? dependenciesAllowingWheels(baselineInput).toList()
-        : treatAllAsNew(input, "the indexes changed");
+        : treatAllAsNew(input, "the indexes changed since " + baseline);
   }
 
   private List<DependencyToVerify> readBaselineFromRevision(
@@ -189,7 +192,7 @@ public final class BaselineLockFileReader {
       List<String> currentIndexes = listIndexes(currentFile, listIndexOptions(input)).toList();
       if (!Files.isRegularFile(snapshot.file())) {
         var _ = checkIndexesUnchanged(input, List.of(), currentIndexes);
-        return treatAllAsNew(input, baseline + " does not have it");
+        return treatAllAsNew(input, baseline + " does not contain this file");
       }
       snapshot.extractIncludedFiles(
           new DependencyFileReader(baseline.environment(), python::markers, selection));
@@ -201,23 +204,24 @@ public final class BaselineLockFileReader {
               .map(snapshot::toWorkingTreePaths)
               .toList(),
           currentIndexes)) {
-        return treatAllAsNew(input, "the indexes changed");
+        return treatAllAsNew(input, "the indexes changed since " + baseline);
       }
       if (baselineInput.file().files().stream()
           .anyMatch(file -> !file.normalize().startsWith(snapshot.root()))) {
-        return treatAllAsNew(input, "it included a file outside the revision");
+        return treatAllAsNew(
+            input, "in " + baseline + ", it includes a file outside the repository");
       }
       if (!readPythonConstraints(snapshot.file(), snapshot.root())
           .equals(
               readPythonConstraints(
                   currentFile, snapshot.revision().orElseThrow().git().folder()))) {
-        return treatAllAsNew(input, "the project's Python changed");
+        return treatAllAsNew(input, "the project's Python version changed since " + baseline);
       }
       baselineInput.lines().stream()
           .filter(line -> line.target().name().filter(comparer::hasLostExemption).isEmpty())
           .forEach(baselineDirectLines::add);
       return comparer.affectsAllPackages()
-          ? treatAllAsNew(input, "the settings changed")
+          ? treatAllAsNew(input, "the settings changed since " + baseline)
           : dependenciesAllowingWheels(baselineInput)
               .filter(dependency -> !comparer.affects(dependency.release()))
               .toList();
@@ -379,15 +383,21 @@ public final class BaselineLockFileReader {
       AsamanException cause) {
     return treatAllAsNew(
         input,
-        baseline
-            + " cannot be compared ("
-            + snapshot.toWorkingTreePaths(ProblemFormatter.oneLine(cause.problem()))
-            + ")");
+        Message.of("failed to compare with " + baseline)
+            .withCause(
+                ProblemFormatter.message(cause.problem()).mapText(snapshot::toWorkingTreePaths)));
   }
 
   private List<DependencyToVerify> treatAllAsNew(
       InterpreterFilteredRequirements input, String reason) {
-    listener.warn("all of " + input.path() + " counts as new: " + reason);
+    return treatAllAsNew(input, Message.of(reason));
+  }
+
+  private List<DependencyToVerify> treatAllAsNew(
+      InterpreterFilteredRequirements input, Message reason) {
+    listener.warn(
+        Message.of("verifying all packages in " + input.path() + ", not only the changed ones")
+            .withCause(reason));
     return List.of();
   }
 }

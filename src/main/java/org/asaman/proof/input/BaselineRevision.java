@@ -25,6 +25,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -150,22 +151,22 @@ public record BaselineRevision(String reference, Map<String, String> environment
       revision = revisionFinder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
       if (isFile()) {
-        throwUsageIf(
-            mayMeanRevision(),
-            "--since "
-                + reference
-                + " is ambiguous: it is a file, but may mean a revision that this clone lacks",
-            Hint.of("fetch the revision and delete the file, or name the file as ./" + reference));
+        if (mayMeanRevision()) {
+          throw ambiguousReferenceError(
+              "it is a file, but may mean a git revision that is missing from this clone",
+              Hint.of("to use the revision, fetch it and delete the file"),
+              useFileHint());
+        }
         return snapshotFromFile(Path.of(reference), input, scratch);
       }
       throw new AsamanException(
           new Problem.Usage(
-              "--since needs a git revision or a regular file: "
-                  + ProblemFormatter.oneLine(e.problem())),
+              Message.of("`--since` needs a git revision or a regular file")
+                  .withCause(ProblemFormatter.message(e.problem()))),
           e);
     }
     requireUnambiguousReference(revision.git());
-    listener.note("comparing with commit " + revision.commit() + " (--since " + reference + ")");
+    listener.note("comparing with commit " + revision.commit() + " (`--since " + reference + "`)");
     // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search could
     // reach the current project, if the cache directory is inside it.
     Files.createFile(scratch.resolve("pyproject.toml"));
@@ -206,16 +207,28 @@ public record BaselineRevision(String reference, Map<String, String> environment
     for (AmbiguousGitRevisionCheck ambiguityCheck :
         AmbiguousGitRevisionCheck.forRevision(reference)) {
       List<String> conflicts = ambiguityCheck.findConflicts(git);
-      throwUsageIf(
-          !conflicts.isEmpty(),
-          "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", conflicts),
-          Hint.of(
-              "delete the tag or branch that you do not mean, or give a full ref name or commit hash"));
+      if (!conflicts.isEmpty()) {
+        throw ambiguousReferenceError(
+            "it can mean " + String.join(" or ", conflicts),
+            Hint.of("pass a full ref name or commit hash"),
+            Hint.of("or delete the tag or branch that you do not mean"));
+      }
     }
-    throwUsageIf(
-        isFile(),
-        "--since " + reference + " is ambiguous: it is both a git revision and a file",
-        Hint.of("give a full ref name or commit hash, or name the file as ./" + reference));
+    if (isFile()) {
+      throw ambiguousReferenceError(
+          "it is both a git revision and a file",
+          Hint.of("to use the revision, pass a full ref name or commit hash"),
+          useFileHint());
+    }
+  }
+
+  private AsamanException ambiguousReferenceError(String cause, Hint... hints) {
+    return AsamanException.usage(
+        Message.of("`--since " + reference + "` is ambiguous", hints).withCause(cause));
+  }
+
+  private Hint useFileHint() {
+    return Hint.of("to use the file, pass `--since ./" + reference + "`");
   }
 
   /// Uses an older copy of the input file as the baseline. A file such as `uv.lock.old` is copied
@@ -224,8 +237,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
       throws IOException {
     throwUsageIf(
         Files.exists(input) && Files.isSameFile(baselineFile, input),
-        "--since " + reference + " is the file to verify",
-        Hint.of("name an older copy or a git revision"));
+        "`--since " + reference + "` would compare the file to verify with itself",
+        Hint.of("pass an older copy of the file, or a git revision"));
     boolean needsLockFileName =
         DependencyFileReader.isLock(input)
             && !DependencyFileReader.isLock(baselineFile)

@@ -36,6 +36,6 @@ final class NewestReleaseFinder {
                         + name
                         + "' is neither a file nor a project with a release for Python "
                         + python.minorVersion(),
-                    Hint.of("check its name and which index is configured"))));
+                    Hint.of("check the spelling and the index URL, or pass another `--python`"))));
   }
 }

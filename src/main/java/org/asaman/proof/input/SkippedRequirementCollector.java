@@ -15,6 +15,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -36,8 +37,8 @@ public record SkippedRequirementCollector(
     if (areUnexpectedlyEmpty(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
-          "lists no package, so there is nothing to verify",
-          Hint.of("check the command that wrote it, or name a lock file"));
+          "the file lists no package, so there is nothing to verify",
+          Hint.of("check the command that wrote it, or pass a lock file"));
     }
   }
 
@@ -115,7 +116,8 @@ public record SkippedRequirementCollector(
                 .anyMatch(RequirementsReader::isGeneratedByResolver);
     if (hasNoDependencies && !isFullyResolved) {
       listener.warn(
-          "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile");
+          "only your own project is listed, so its dependencies are not verified",
+          Hint.of("list them with `uv export` or `pip-compile`, and verify that file"));
     }
     skippedEntries.addAll(
         toSkippedEntries(VerificationCoverage.SkipReason.OWN_PROJECT, workspaceProjects));
@@ -138,10 +140,13 @@ public record SkippedRequirementCollector(
             .toList();
     if (!hashes.isEmpty()) {
       listener.warn(
-          "hashes not in any configured index, and so not verified: "
-              + hashes.getFirst().name()
-              + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1)
-              + "; if you also install from another index, add it with --extra-index-url");
+          Message.of("some locked hashes were not verified")
+              .withCause("no configured index has a file with these hashes")
+              .withDetail(
+                  hashes.getFirst().name()
+                      + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1))
+              .withHints(
+                  Hint.of("if you also install from another index, pass `--extra-index-url`")));
     }
   }
 
@@ -149,10 +154,11 @@ public record SkippedRequirementCollector(
     String uvDefaultsNote =
         omissions.uvDefaultGroups().isEmpty()
             ? ""
-            : " (uv sync installs " + String.join(", ", omissions.uvDefaultGroups()) + ")";
+            : " (`uv sync` installs " + String.join(", ", omissions.uvDefaultGroups()) + ")";
     listener.warn(
-        "%s: dependency groups not verified: %s%s; add --all-groups"
-            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaultsNote));
+        "%s: dependency groups not verified: %s%s"
+            .formatted(file, String.join(", ", omissions.unselectedGroups()), uvDefaultsNote),
+        Hint.of("to verify them too, pass `--all-groups`"));
   }
 
   private List<String> reportUnlistedDependencies(List<DistributionFileId> artifacts) {
@@ -166,14 +172,14 @@ public record SkippedRequirementCollector(
     List<String> workspaceProjects = listWorkspaceProjects();
     dependentsByUnlistedName.keySet().removeIf(name -> workspaceProjects.contains(name.value()));
     if (!dependentsByUnlistedName.isEmpty()) {
-      String names =
+      List<String> details =
           dependentsByUnlistedName.entrySet().stream()
-              .map(entry -> entry.getKey() + " (for " + entry.getValue() + ")")
-              .collect(Collectors.joining(", "));
+              .map(entry -> entry.getKey() + " (required by " + entry.getValue() + ")")
+              .toList();
       listener.warn(
-          "dependencies not listed, and so not verified: "
-              + names
-              + "; list them all with uv pip compile or pip-compile");
+          Message.of("dependencies missing from your requirements were not verified")
+              .withDetails(details)
+              .withHints(Hint.of("list all dependencies with `uv pip compile` or `pip-compile`")));
     }
     return dependentsByUnlistedName.keySet().stream().map(ProjectName::value).toList();
   }

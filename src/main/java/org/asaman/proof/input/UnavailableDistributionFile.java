@@ -3,6 +3,8 @@ package org.asaman.proof.input;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
@@ -35,7 +37,7 @@ public record UnavailableDistributionFile(
             hashes.size() == 1 && hash.algorithm().equals("sha256") ? hash.hex() : "");
     List<String> remarks =
         Stream.concat(
-                Stream.of(describe()),
+                Stream.of(describe().oneLine()),
                 hashes.stream().skip(1).map(otherHash -> "also missing: " + otherHash))
             .toList();
     return WheelVerificationResult.of(
@@ -53,9 +55,11 @@ public record UnavailableDistributionFile(
 
   /// Returns a message that explains why the file cannot be verified and, for a missing file, how
   /// to add its index.
-  public String describe() {
+  public Message describe() {
     if (!isValidName(filename)) {
-      return filename + ": has an invalid name, but some installers take it";
+      return Message.of("cannot verify " + filename)
+          .withCause("the wheel has an invalid name, but some installers accept it")
+          .withHints(Hint.of("report it to the publisher, and use another version"));
     }
     String fileDescription =
         filename.isEmpty()
@@ -63,14 +67,16 @@ public record UnavailableDistributionFile(
                 + hashes.getFirst()
                 + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1)
             : filename;
-    return "no configured index has "
-        + fileDescription
-        + origin
-            .map(index ->
-                " as locked; it comes from "
-                    + index
-                    + ": if you trust that index, add it with --extra-index-url")
-            .orElse(
-                "; if it was there before, it was deleted or quarantined; if it comes from another index, add that with --extra-index-url");
+    String summary = "no configured index has " + fileDescription;
+    return origin
+        .map(index ->
+            Message.of(summary + " as locked")
+                .withCause("it comes from " + index)
+                .withHints(Hint.of("if you trust that index, add it with `--extra-index-url`")))
+        .orElse(
+            Message.of(
+                summary,
+                Hint.of("check whether it was deleted or quarantined"),
+                Hint.of("if it comes from another index, add that with `--extra-index-url`")));
   }
 }

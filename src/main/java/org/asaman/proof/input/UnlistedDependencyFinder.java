@@ -15,6 +15,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -89,9 +90,8 @@ public record UnlistedDependencyFinder(
           .toList();
     } catch (AsamanException | IllegalArgumentException _) {
       listener.warn(
-          "cannot read the dependencies of "
-              + wheel.displayName()
-              + "; check that you list them all");
+          "cannot read the dependencies of " + wheel.displayName(),
+          Hint.of("check that your requirements list them all, or they will not be verified"));
       return List.of();
     }
   }

@@ -18,6 +18,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
@@ -95,8 +96,8 @@ public final class VerifyTargetsParser {
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
           ExpectedBuildInputsFinder.isOutputFolder(path),
-          path + " is both a folder of your wheels and a virtual environment",
-          Hint.of("see who put pyvenv.cfg or the wheels there, and remove them"));
+          path + " is both a directory of built wheels and a virtual environment",
+          Hint.of("find out who put pyvenv.cfg or the wheels there, and remove them"));
       addEnvironment(VirtualEnvironment.of(path));
     } else if (Files.isDirectory(path)) {
       addDirectory(path);
@@ -167,8 +168,8 @@ public final class VerifyTargetsParser {
     }
     throwUsageIf(
         projectFiles.isEmpty(),
-        "this folder has no lock or requirements file",
-        Hint.of("name one, or a package as NAME==VERSION"));
+        "this directory has no lock or requirements file",
+        Hint.of("pass the path of one, or a package such as `six==1.17.0`"));
     directories.add(directory);
     dependencyFiles.addAll(projectFiles);
   }
@@ -183,14 +184,15 @@ public final class VerifyTargetsParser {
     directories.add(directory);
     for (Path file :
         FolderArgumentExpander.listMatching(
-            directory, WHEEL_FILE_NAME, "holds no wheel, lock or requirements file")) {
+            directory, WHEEL_FILE_NAME, "the directory has no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
         addWheel(file, /* isExplicitlyNamed= */ false, wheelsAndRecipes, wheelsWithRecords);
       } else {
         unverifiableResults.add(
             WheelVerificationResult.unknown(
-                DistributionFileId.ofName(name), "is not named like a wheel; rename or remove it"));
+                DistributionFileId.ofName(name),
+                "has an invalid wheel file name; rename or remove it"));
       }
     }
   }
@@ -206,13 +208,14 @@ public final class VerifyTargetsParser {
         dependencies.add(
             DependencyToVerify.of(
                 DependencyToVerify.findPinnedRelease(requirement)
-                    .orElseThrow(() -> new IllegalArgumentException("it is not pinned"))));
+                    .orElseThrow(() -> new IllegalArgumentException("no exact version is given"))));
       }
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "'" + argument + "' is neither a file nor a release (" + e.getMessage() + ")",
-              Hint.of("write NAME==VERSION, or the path of a file or folder")),
+              Message.of("'" + argument + "' is neither a file nor a package version")
+                  .withCause(String.valueOf(e.getMessage()))
+                  .withHints(Hint.of("pass an existing path, or a version such as `six==1.17.0`"))),
           e);
     }
   }
@@ -238,7 +241,9 @@ public final class VerifyTargetsParser {
             otherWheel.release().equals(wheel.release())
                 && pythonMinorVersion(otherWheel).equals(pythonMinorVersion(wheel)))) {
       throw AsamanException.badFile(
-          path, "is of the same version as another", Hint.of("verify it alone"));
+          path,
+          "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
+          Hint.of("verify each of them separately"));
     }
     wheelsWithRecords.add(wheel);
   }

@@ -19,6 +19,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
@@ -174,7 +175,9 @@ public final class VerifyTargetsResolver {
     dependencies.removeAll(unchangedDependencies);
     if (unchangedDependencies.stream().anyMatch(dependency -> dependency.hashes().isEmpty())) {
       listener.note(
-          "pins without hashes count as unchanged by their version; only a run on all pins sees a wheel that was uploaded later");
+          "requirements without hashes were skipped if their version is unchanged",
+          Hint.of(
+              "to catch wheels that were uploaded later, run `asaman verify` without `--since`"));
     }
     linesByUnverifiableResult.forEach((result, line) -> {
       if (baselineDiff.filter(diff -> diff.isUnchanged(line)).isPresent()
@@ -234,7 +237,9 @@ public final class VerifyTargetsResolver {
             .map(Path::toString)
             .collect(Collectors.joining(", "));
     if (!unreadFiles.isEmpty()) {
-      listener.warn("files not verified: " + unreadFiles + "; name those that you install from");
+      listener.warn(
+          "lock or requirements files not verified: " + unreadFiles,
+          Hint.of("if you install from these files, pass them as arguments"));
     }
   }
 
@@ -245,7 +250,10 @@ public final class VerifyTargetsResolver {
     return switch (target) {
       case RequirementTarget.Named namedTarget ->
           WheelVerificationResult.unknown(
-              fallbackId, "is not pinned; write " + namedTarget.requirement().name() + "==VERSION");
+              fallbackId,
+              "is not pinned to an exact version; write "
+                  + namedTarget.requirement().name()
+                  + "==VERSION");
       case RequirementTarget.Invalid invalidTarget ->
           WheelVerificationResult.unknown(
               invalidTarget
@@ -272,7 +280,7 @@ public final class VerifyTargetsResolver {
                               : target.toString())))
               .orElseGet(() ->
                   WheelVerificationResult.unknown(
-                      fallbackId, "names no project; write NAME @ URL"));
+                      fallbackId, "has no package name; write it as `NAME @ URL`"));
     };
   }
 }

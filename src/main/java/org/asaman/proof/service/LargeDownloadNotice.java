@@ -47,7 +47,7 @@ final class LargeDownloadNotice {
     }
     String sizeDescription =
         unknownSizeCount == sizes.size()
-            ? "the index states no sizes"
+            ? "total size unknown"
             : (unknownSizeCount > 0 ? "at least " : "") + totalBytes / BYTES_PER_MEGABYTE + " MB";
     return Optional.of(
         new ProgressEvent.Note(

@@ -34,7 +34,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
     List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());
     boolean isPinnedByHash = !requirement.hashes().isEmpty() || !requirement.files().isEmpty();
     if (isPinnedByHash && !FileHasher.matchesAny(wheel.file(), allowedHashes)) {
-      return createRejectionPlan("has no hash of " + requirement.origin());
+      return createRejectionPlan("matches none of the hashes in " + requirement.origin());
     }
     if (!isPinnedByHash
         && requirement.target() instanceof RequirementTarget.ArchivePath localArchive) {
@@ -51,7 +51,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
     if (!isFromIndex) {
       return isPinnedByHash
           ? ReleaseVerificationPlan.forWheel(WheelToVerify.OnDisk.of(wheel.file()))
-          : createRejectionPlan("is not pinned by a hash in " + requirement.origin());
+          : createRejectionPlan("has no locked hash in " + requirement.origin());
     }
     List<Hash> hashes =
         Stream.concat(
@@ -85,7 +85,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
                     && candidate.sha256().equals(wheel.sha256()))
             .findFirst();
     if (indexWheel.isEmpty()) {
-      return createRejectionPlan("is not a wheel of your index");
+      return createRejectionPlan("matches no wheel on your index");
     }
     Optional<String> sdistSha256 = indexWheel.get().source();
     // A locked hash that matches no file on the index may belong to an sdist that was removed from
@@ -96,7 +96,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (isLockedSdistMissing) {
       return createRejectionPlan(
-          "cannot be compared: your index lacks the source distribution of "
+          "cannot be compared: your index is missing the source distribution locked in "
               + wheel.line().origin());
     }
     return sdistSha256.isEmpty() && wheel.isNamedInSettings() && !checksRepository
@@ -113,7 +113,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
   private ReleaseVerificationPlan createHashOnlyPlan() {
     return createPlanWithResult(
         WheelVerificationResult.unknown(
-                wheelId(), "has no source distribution; your settings take it by its hash")
+                wheelId(), "has no source distribution, and your settings allow it by its hash")
             .withLocalRebuild(
                 LocalRebuildSummary.NONE.withInputs(
                     UsedRebuildInputs.forPublishedWheel(
@@ -124,7 +124,10 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
     return createPlanWithResult(
         WheelVerificationResult.ofSyncOutputMismatch(
             wheelId(),
-            wheel.file() + " " + reason + "; check your lock and your index, and run asaman sync"));
+            wheel.file()
+                + " "
+                + reason
+                + "; check your lock file and index, then run `asaman sync`"));
   }
 
   private ReleaseVerificationPlan createPlanWithResult(WheelVerificationResult result) {

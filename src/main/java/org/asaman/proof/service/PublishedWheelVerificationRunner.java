@@ -277,7 +277,7 @@ final class PublishedWheelVerificationRunner {
         environments.stream()
             .anyMatch(environment ->
                 !environment.pythonVersion().equals(firstEnvironment.pythonVersion())),
-        "the virtual environments are of different Pythons",
+        "the virtual environments use different Python versions",
         Hint.of("verify them one by one"));
     return interpreters.stream()
         .filter(interpreter -> interpreter.name().minor().equals(firstEnvironment.pythonVersion()))
@@ -286,7 +286,7 @@ final class PublishedWheelVerificationRunner {
             new AsamanException(
                 new Problem.BadInterpreter(
                     "Python " + firstEnvironment.pythonVersion(),
-                    "is what " + firstEnvironment.root() + " uses, and was not found",
-                    Hint.of("pass its path with --python"))));
+                    firstEnvironment.root() + " uses this version, which was not found",
+                    Hint.of("install it, or pass its path with `--python`"))));
   }
 }

@@ -158,7 +158,8 @@ record RebuildCheckResultProvider(
         .filter(vote -> vote.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
         .findFirst()
         .map(vote ->
-            WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "as rebuilt by " + vote.builder()));
+            WheelToSdistStageResult.of(
+                WheelMatchLevel.DIFFERS, "does not match the wheel rebuilt by " + vote.builder()));
   }
 
   private boolean shouldSkipLocalRebuild(TrustedBuilderVotes votes) {

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -166,7 +168,8 @@ record VenvToPublishedWheelsComparer(
     warnAboutUncheckedFiles(
         fileVerifier,
         VerificationCoverage.SkipReason.PYTEST_BYTECODE,
-        "it is bytecode from pytest; delete it to be safe");
+        "bytecode from pytest cannot be compared with its source",
+        Hint.of("to be safe, delete these .pyc files, which pytest recreates"));
     warnAboutUncheckedFiles(
         fileVerifier,
         VerificationCoverage.SkipReason.FILE_MANAGER,
@@ -215,9 +218,9 @@ record VenvToPublishedWheelsComparer(
             5);
     return WheelVerificationResult.unknown(
             wheelResult.artifact(),
-            "is installed from another wheel than the published one (see "
+            "was not installed from the published wheel (see "
                 + changedFileList
-                + "); if you built it, add --wheels DIR")
+                + "); if you built it, pass the wheel's directory with `--wheels`")
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
@@ -254,7 +257,10 @@ record VenvToPublishedWheelsComparer(
   }
 
   private void warnAboutUncheckedFiles(
-      VenvFileVerifier fileVerifier, VerificationCoverage.SkipReason reason, String explanation) {
+      VenvFileVerifier fileVerifier,
+      VerificationCoverage.SkipReason reason,
+      String explanation,
+      Hint... hints) {
     List<String> uncheckedFiles =
         fileVerifier.uncheckedFiles().stream()
             .filter(skippedItem -> skippedItem.reason() == reason)
@@ -262,10 +268,12 @@ record VenvToPublishedWheelsComparer(
             .toList();
     if (!uncheckedFiles.isEmpty()) {
       listener.warn(
-          uncheckedFiles.getFirst()
-              + ResultAndFindingFormatter.formatMoreFilesSuffix(uncheckedFiles.size() - 1)
-              + " was not checked: "
-              + explanation);
+          Message.of(
+                  uncheckedFiles.getFirst()
+                      + ResultAndFindingFormatter.formatMoreFilesSuffix(uncheckedFiles.size() - 1)
+                      + " was not checked",
+                  hints)
+              .withCause(explanation));
     }
   }
 

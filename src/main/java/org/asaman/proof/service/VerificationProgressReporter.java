@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -26,7 +28,11 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
         .findFirst()
         .map(result ->
             new ProgressEvent.Note(
-                result.displayName() + " is unexplained so far: " + result.summary()))
+                Message.of("the wheel differs from its sdist in the quick check")
+                    .at(result.displayName())
+                    .withCause(result.summary())
+                    .withHints(
+                        Hint.of("wait for the final result, as a rebuild may explain this"))))
         .ifPresent(listener::onEvent);
   }
 

@@ -15,6 +15,8 @@ import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
@@ -238,7 +240,7 @@ record WheelVerificationPipeline(
             case OTHER_SYSTEM ->
                 WheelVerificationResult.unknown(
                     quickResult.orElseThrow().artifact(),
-                    "is for another system, which has to verify it"
+                    "is for another platform, and must be verified there"
                         + (options.checksMachineCode()
                             ? "; " + MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE
                             : ""));
@@ -297,8 +299,12 @@ record WheelVerificationPipeline(
                 && !failsPolicy(resultWithoutLocalCache))
         .ifPresent(localResult ->
             warningListener.warn(
-                "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
-                    .formatted(localResult.displayName(), localResult.summary())));
+                Message.of(
+                        localResult.displayName()
+                            + " differs from a rebuild in this machine's cache")
+                    .withCause(localResult.summary())
+                    .withHints(
+                        Hint.of("for details, use `asaman verify --rebuild` without `--quick`"))));
     return cachedResult
         .filter(localResult -> turnsFailureIntoPass(localResult, resultWithoutLocalCache))
         .orElse(resultWithoutLocalCache);

@@ -54,6 +54,7 @@ import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 
 /// The entry point for verifying wheels, shared by `asaman verify`, `asaman evidence` and `asaman
@@ -127,17 +128,19 @@ public record WheelVerificationService(
                 || !syncOutput.wheels().isEmpty()
                 || targets.wheelsAndRecipes().stream()
                     .anyMatch(WheelToVerify.ByRecipe.class::isInstance)),
-        "recipes and wheels with a build record need a rebuild",
-        Hint.of("leave out --quick"));
+        "wheels that asaman built and "
+            + RebuildRecipe.FILE_SUFFIX
+            + " files need a rebuild to be verified",
+        Hint.of("remove `--quick`, which skips rebuilds"));
     BuildRequest request = options.buildRequest();
     throwUsageIf(
         options.isQuickCheck() && request.rootfs().isPresent(),
-        "--root is for builds, and --quick builds nothing",
-        Hint.of("use one"));
+        "`--root` cannot be used with `--quick`, which builds nothing",
+        Hint.of("remove one of the two options"));
     throwUsageIf(
         options.checksAllPlatforms() && !targets.environments().isEmpty(),
-        "a virtual environment is for one platform",
-        Hint.of("leave out --all-platforms, or name a lock file"));
+        "`--all-platforms` cannot be used with a virtual environment, which is for one platform",
+        Hint.of("remove `--all-platforms`, or pass a lock file instead"));
   }
 
   private List<WheelVerificationResult> verifyLocallyBuiltWheels(

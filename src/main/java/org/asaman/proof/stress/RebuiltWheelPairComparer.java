@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
@@ -87,7 +88,8 @@ record RebuiltWheelPairComparer(DiskCacheStore store, boolean comparesRawWheels)
               copyToNewDirectory(tempDirectory.resolve("right"), right))
           .differences();
     } catch (IOException e) {
-      throw AsamanException.badFile(tempDirectory, "cannot be written", e);
+      throw AsamanException.badFile(
+          tempDirectory, "failed to write the wheels to compare", e, BuildHints.CHECK_CACHE);
     } finally {
       store.deleteTempFolder(tempDirectory);
     }

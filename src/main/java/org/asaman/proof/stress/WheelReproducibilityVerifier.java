@@ -230,7 +230,7 @@ public record WheelReproducibilityVerifier(
       if (!isSandboxed) {
         return checkWithVariations(
             Set.of(BuildConditionVariation.JOBS),
-            "only the number of jobs was changed: the rest needs a sandbox");
+            "only the number of parallel jobs was varied: the other tests need a sandbox");
       }
       Optional<String> fakeClockUnavailableReason =
           builtWheel.usesRust()
@@ -248,7 +248,7 @@ public record WheelReproducibilityVerifier(
       return checkWithVariations(
           withoutVariation(
               BuildConditionVariation.CLOCK, BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY),
-          "the clock was not changed: " + fakeClockUnavailableReason.get());
+          "building at another date was not tested: " + fakeClockUnavailableReason.get());
     }
 
     /// Rebuilds the wheel with the requested variations that are also in `supportedVariations`.
@@ -304,7 +304,7 @@ public record WheelReproducibilityVerifier(
           new NondeterminismCauseFinder(variationRunner, comparer, originalBuild, canFreezeClock);
       if (canFreezeClock && causeFinder.baseline instanceof RebuildResult.Failure) {
         canFreezeClock = false;
-        notes.add("the clock was not changed: the build fails with libfaketime");
+        notes.add("building at another date was not tested: the build fails with libfaketime");
         return findCauses(withoutVariation(BuildConditionVariation.CLOCK, variations));
       }
       List<NondeterminismFinding> variationFindings = causeFinder.findCauses(variations);
@@ -345,7 +345,7 @@ public record WheelReproducibilityVerifier(
       }
       if (!rebuilder.supportsTerminal(builtWheel)
           && variations.remove(BuildConditionVariation.TERMINAL)) {
-        notes.add("a terminal was not tested: the Landlock sandbox has none");
+        notes.add("building in a terminal was not tested: the Landlock sandbox has none");
       }
       BuildConditionVariationRunner variationRunner =
           new BuildConditionVariationRunner(rebuilder, builtWheel, true);

@@ -289,8 +289,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
       InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
       selection
           .missing()
-          .forEach(
-              file -> listener.warn(dependency.release().displayName() + ": " + file.describe()));
+          .forEach(file -> listener.warn(file.describe().at(dependency.release().displayName())));
       return selection.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // enqueueRequirement already reported this error.

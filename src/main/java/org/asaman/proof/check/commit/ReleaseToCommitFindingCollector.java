@@ -71,7 +71,7 @@ final class ReleaseToCommitFindingCollector {
         new ArrayList<>(buildFailure.filter(_ -> !allFindings.isEmpty()).stream().toList());
     if (!strayPaths.isEmpty()) {
       notes.add(
-          "added or changed, but outside what the settings build or install: "
+          "added or changed since the commit, but not configured to be built or installed: "
               + strayPaths.stream()
                   .limit(MAX_LISTED_PATHS)
                   .map(FindingCollector::sanitizeDetail)

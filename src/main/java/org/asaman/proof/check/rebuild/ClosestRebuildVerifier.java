@@ -75,7 +75,8 @@ record ClosestRebuildVerifier(
           .map(RebuildCompilerSettings::crateVersions)
           .filter(crates -> !crates.isEmpty())
           .ifPresent(crates ->
-              remarks.add("it has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
+              remarks.add(
+                  "the source has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
     }
     if (context.source().kind() == SourcePackage.Kind.COMMIT) {
       comparison =
@@ -118,11 +119,12 @@ record ClosestRebuildVerifier(
       List<String> remarks) {
     wheel
         .validationProblem()
-        .map(problem -> "contradicts itself: " + ProblemFormatter.oneLine(problem))
+        .map(problem -> "the wheel contradicts itself: " + ProblemFormatter.oneLine(problem))
         .ifPresent(remarks::add);
     if (!closestRebuild.omittedTools().isEmpty()) {
       String tools = String.join(", ", closestRebuild.omittedTools());
-      remarks.add("was rebuilt without " + tools + ", which the source forbids or no index has");
+      remarks.add(
+          "rebuilt without " + tools + ", which the build requirements exclude or no index has");
     }
     if (!comparison.hasSameName()) {
       remarks.add("the rebuilt wheel is called " + comparison.rebuiltWheel().fileName());
@@ -160,7 +162,7 @@ record ClosestRebuildVerifier(
     if (lock.isEmpty()) {
       return comparison;
     }
-    remarks.add("the hermetic lock of its source is for another Python or platform");
+    remarks.add("the source locks its compilers only for another Python or platform");
     if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return comparison;
     }

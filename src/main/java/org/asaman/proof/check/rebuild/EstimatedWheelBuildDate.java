@@ -64,12 +64,12 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
       case STATED -> Optional.empty();
       case ARCHIVES ->
           Optional.of(
-              "the index has no upload time; its date "
+              "the index has no upload time, so the build date "
                   + LocalDate.ofInstant(instant, ZoneOffset.UTC)
                   + " is a guess from the archives");
       case NONE ->
           Optional.of(
-              "neither the index nor the archives have a date; its build tools are a guess");
+              "neither the index nor the archives have a date, so build tool versions are a guess");
     };
   }
 

@@ -90,8 +90,10 @@ record MatchingCompilerFinder(
           recipe,
           baseline,
           failure
-              .map(problem -> "no rebuild with its compiler: " + ProblemFormatter.oneLine(problem))
-              .orElse("its machine code does not name GCC, Clang or rustc"),
+              .map(problem ->
+                  "failed to rebuild with the publisher's compiler: "
+                      + ProblemFormatter.oneLine(problem))
+              .orElse("unknown compiler: its machine code does not name GCC, Clang or rustc"),
           isTransient);
     }
     CompilerAttempt closestAttempt =

@@ -58,7 +58,9 @@ public final class RebuildInterpreterSelector {
             .toList();
     if (compatibleTags.isEmpty()) {
       throw missingInterpreterError(
-          wheel.fileName(), "is for another system", Hint.of("verify it on such a machine"));
+          wheel.fileName(),
+          "the wheel is for another platform",
+          Hint.of("verify it on a machine of that platform"));
     }
     List<String> versions =
         compatibleTags.stream()
@@ -69,8 +71,8 @@ public final class RebuildInterpreterSelector {
     if (versions.size() == 1 && findRebuilder(versions.getFirst().replace("t", "")).isEmpty()) {
       throw missingInterpreterError(
           "Python " + versions.getFirst(),
-          "is what the wheel was built for, and was not found",
-          Hint.of("pass its path with --python"));
+          "the wheel requires this version, which was not found",
+          Hint.of("install it, or pass its path with `--python`"));
     }
   }
 

@@ -27,6 +27,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.RebuildRecipeGuesser.RecipeGuess;
@@ -72,18 +73,22 @@ record RebuildRecipeFinder(
             .orElseThrow(() ->
                 RebuildInterpreterSelector.missingInterpreterError(
                     "Python " + recipe.pythonMinorVersion(),
-                    "is what " + request.file() + " builds with, and is not here",
-                    Hint.of("pass its path with --python")));
+                    request.file() + " requires this version, which was not found",
+                    Hint.of("install it, or pass its path with `--python`")));
     Optional<String> rootfsDigest = rebuilder.rootfs().map(rootfs -> rootfs.digest().toString());
     if (!recipe.root().equals(rootfsDigest)) {
-      String requiredRootfs =
+      throw AsamanException.badFile(
+          request.file(),
           recipe
               .root()
-              .map(digest -> "the root file system " + digest)
-              .orElse("no root file system");
-      Hint hint =
-          recipe.root().isPresent() ? Hint.of("name it with --root") : Hint.of("leave --root out");
-      throw AsamanException.badFile(request.file(), "builds in " + requiredRootfs, hint);
+              .map(digest ->
+                  Message.of("this rebuild requires a specific root file system")
+                      .withDetail("expected: " + digest)
+                      .withHints(Hint.of("pass the image of the recorded build with `--root`")))
+              .orElse(
+                  Message.of(
+                      "the recorded build used no root file system image",
+                      Hint.of("remove `--root`"))));
     }
     return new RebuildRecipeWithResult(
         recipe, context.comparer().compare(context.build(rebuilder, request)), List.of());
@@ -195,8 +200,8 @@ record RebuildRecipeFinder(
       throw new AsamanException(
           new Problem.UnresolvedBuildRequirements(
               context.source().subject(),
-              List.of("it needs Python " + requiresPython.orElse("")),
-              Hint.of("pass its path with --python")));
+              List.of("the package requires Python " + requiresPython.orElse("")),
+              Hint.of("pass the path of a Python that the package supports with `--python`")));
     }
     return pythonVersions;
   }

@@ -45,7 +45,8 @@ record RebuildRecipeValidator(
         || !lockedSettings
             .map(HermeticRebuildSettings::switches)
             .equals(recipe.hermetic().map(HermeticRebuildSettings::switches))) {
-      throw recipeFile.invalidPin("has other hermetic pins than the source");
+      throw recipeFile.invalidPin(
+          "the file's compilers or build options differ from those locked in the sdist");
     }
     if (lockedSettings.isPresent()) {
       rebuilder
@@ -61,23 +62,26 @@ record RebuildRecipeValidator(
     PublisherBuildSettings publisherSettings = recipe.imitation();
     for (String flag : publisherSettings.switches()) {
       if (!sourceScanner.findExtensionFlags().contains(flag)) {
-        throw recipeFile.invalidPin("the source has no switch " + flag);
+        throw recipeFile.invalidPin(
+            "the file sets " + flag + ", which is not a build option of the sdist");
       }
     }
     if (publisherSettings.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
         && !source.buildSystem().backend().startsWith("setuptools")) {
       throw recipeFile.invalidPin(
-          "runs setup.py, and the source's build backend is " + source.buildSystem().backend());
+          "the file builds with setup.py, but the sdist's build backend is "
+              + source.buildSystem().backend());
     }
     if (!publisherSettings.mypyc().isEmpty() && !wheel.properties().hasMachineCode()) {
-      throw recipeFile.invalidPin("runs mypyc for a wheel without machine code");
+      throw recipeFile.invalidPin("the file builds with mypyc, but the wheel has no machine code");
     }
     for (PinnedToolchain toolchain : recipe.toolchain().stream().toList()) {
       List<CondaPackage> unneededPackages =
           rebuilder.toolchainProvider().findUnneeded(toolchain, List.of(), CachePolicy.USE);
       if (!unneededPackages.isEmpty()) {
         throw recipeFile.invalidPin(
-            "its compilers do not need conda-forge's " + unneededPackages.getFirst().displayName());
+            "the file lists a conda-forge package that its compilers do not need: "
+                + unneededPackages.getFirst().displayName());
       }
     }
     publisherSettings.validateBuildTools(

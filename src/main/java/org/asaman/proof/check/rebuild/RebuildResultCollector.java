@@ -67,7 +67,7 @@ final class RebuildResultCollector {
             lines.set(
                 0,
                 lines.getFirst()
-                    + "; it is older than your Python, so "
+                    + "; the release is older than your Python, so "
                     + formatPythonInstallHint(pythonVersion)));
     unstableRustNote
         .filter(_ -> cause == MismatchOrFailureCause.BUILD_FAILS)
@@ -77,7 +77,7 @@ final class RebuildResultCollector {
   }
 
   static String formatPythonInstallHint(String pythonVersion) {
-    return "run uv python install " + pythonVersion + " (if you pass --python, name that one too)";
+    return "run `uv python install " + pythonVersion + "` (if you use `--python`, pass it too)";
   }
 
   WheelVerificationResult createNotComparedResult(

@@ -24,6 +24,7 @@ import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -89,7 +90,10 @@ public final class GitRepositoryCheck {
 
     if (ExecutableSearchPath.of(environment).find("git").isEmpty()) {
       throw new MachineSetupException(
-          AsamanException.badFile("git", "not found", Hint.of("install it, or add it to PATH")));
+          AsamanException.badFile(
+              "git",
+              "the program is required to check source repositories, but was not found",
+              Hint.of("install git, or add it to PATH")));
     }
     this.index = index;
     this.config = config;
@@ -136,9 +140,12 @@ public final class GitRepositoryCheck {
                 findAttestedFile(request.release(), file), ignoredAttestationReasons::add),
             ignoredAttestationReasons::add);
     for (String reason : ignoredAttestationReasons) {
-      String remark = "the attestation was not used: " + reason;
-      listener.warn(request.release().displayName() + ": " + remark);
-      result = result.withAddedRemark(remark);
+      listener.warn(
+          Message.of("the publisher's attestation was not used to find the repository")
+              .at(request.release().displayName())
+              .withCause(reason)
+              .withHints(Hint.of("check that the repository in the report is the project's own")));
+      result = result.withAddedRemark("the attestation was not used: " + reason);
     }
     return result;
   }
@@ -200,7 +207,7 @@ public final class GitRepositoryCheck {
                   + "; if you trust that one, add it to [tool.asaman.verify.repositories]");
     }
     // Some projects publish from a separate repository that holds only the CI workflow.
-    onAttestationIgnored.accept(claims.getFirst().remote() + " does not hold the project");
+    onAttestationIgnored.accept(claims.getFirst().remote() + " does not contain the project");
     return checkRepository(claims.getLast(), request).result();
   }
 
@@ -338,17 +345,17 @@ public final class GitRepositoryCheck {
         .ifPresent(id ->
             notes.add(
                 isAttestedCommit
-                    ? "the attestation names this commit; asaman does not check its signature"
+                    ? "the attestation names this commit (asaman does not check its signature)"
                     : "the attestation names "
                         + id
-                        + ", which is on no branch or does not explain the release"));
+                        + ", which is on no branch or does not match the release"));
     if (chosenCommit.candidate().tag().isEmpty() && chosenCommit.matchesRelease()) {
       notes.add(
           taggedCommit
                   .flatMap(CandidateCommit::tag)
-                  .map("the tag %s is another commit"::formatted)
+                  .map("the tag %s points to another commit"::formatted)
                   .orElse("the release has no tag")
-              + (isAttestedCommit ? "" : "; the commit was found by content"));
+              + (isAttestedCommit ? "" : ", so the commit was found by content"));
     }
     return notes;
   }

@@ -48,17 +48,19 @@ public final class VenvBaseInterpreter {
   public Optional<String> findConfigProblem() {
     if (config.isEmpty()) {
       return Optional.of(
-          "has no absolute home, a key twice or a malformed line; create the environment again");
+          "has an invalid line, a duplicate key or no absolute `home`; recreate the environment");
     }
     if (interpreter.isEmpty()) {
       return Optional.of(
-          "has the home %s, which belongs to no Python that asaman found; if you installed it, name the program in that folder with --python, or create the environment again"
+          ("sets `home` to an unknown Python in %s; if you installed that Python,"
+                  + " pass its executable with `--python`, or else recreate the environment")
               .formatted(FindingCollector.sanitizeDetail(config.get().home().toString())));
     }
     return config
         .filter(PyvenvConfig::includesSystemSitePackages)
         .map(_ ->
-            "lets Python import packages from outside the environment; set include-system-site-packages = false");
+            "lets Python import packages from outside the environment;"
+                + " set `include-system-site-packages = false`");
   }
 
   private boolean isHomeOfInterpreter(Path home, PythonInterpreter python) {

@@ -74,8 +74,8 @@ public final class VirtualEnvironment {
               .orElseThrow(() ->
                   AsamanException.badFile(
                       root.resolve(CONFIG_FILE_NAME),
-                      "names no version of Python",
-                      Hint.of("make the environment again")));
+                      "the Python version is missing",
+                      Hint.of("recreate the virtual environment")));
       return new VirtualEnvironment(
           root, pythonVersion.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
@@ -85,15 +85,18 @@ public final class VirtualEnvironment {
     if (pythonDirectoryNames.size() > 1) {
       throw AsamanException.badFile(
           root,
-          "has several folders lib/python*",
+          "the virtual environment has several lib/python* directories",
           Hint.of("remove those that its Python does not use"));
     }
     String pythonDirectoryName =
         pythonDirectoryNames.stream()
             .filter(name -> Files.isDirectory(root.resolve("lib", name, "site-packages")))
             .findFirst()
-            .orElseThrow(
-                () -> AsamanException.badFile(root, "is a virtual environment without packages"));
+            .orElseThrow(() ->
+                AsamanException.badFile(
+                    root,
+                    "the virtual environment has no site-packages directory",
+                    Hint.of("recreate it, and install your packages")));
     return new VirtualEnvironment(
         root,
         pythonDirectoryName.replace("python", ""),

@@ -9,6 +9,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.proof.result.ArchiveDifference;
@@ -77,15 +78,15 @@ public record ArchiveComparer(boolean comparesFunctions) {
         !areWheels
             && !(ArchiveFileExtensions.isSdist(leftName)
                 && ArchiveFileExtensions.isSdist(rightName)),
-        left + " and " + right + " are neither two wheels nor two sdists by their names",
-        Hint.of("name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip"));
+        "cannot compare " + left + " with " + right + ": expected two wheels or two sdists",
+        Hint.of("pass two .whl files, or two sdists (.tar.gz, .tgz, .tar.bz2, .tar.xz, .zip)"));
     return areWheels;
   }
 
   private static Digest hashFile(Path file) {
     if (!Files.isRegularFile(file)) {
-      String message = Files.exists(file) ? "is not a file" : "not found";
-      throw AsamanException.badFile(file, message);
+      String message = Files.exists(file) ? "the path is not a file" : "file not found";
+      throw AsamanException.badFile(file, message, Hint.of("pass the path of a wheel or an sdist"));
     }
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file));
   }
@@ -96,7 +97,11 @@ public record ArchiveComparer(boolean comparesFunctions) {
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive(String _, String member, String message)) {
         String memberPrefix = member.isEmpty() ? "" : "member '" + member + "' ";
-        throw AsamanException.badFile(file, "cannot be read: " + memberPrefix + message);
+        throw AsamanException.badFile(
+            file,
+            Message.of("failed to read the archive")
+                .withCause(memberPrefix + message)
+                .withHints(Hint.of("if the file is damaged, download or build it again")));
       }
       throw e;
     }
@@ -110,7 +115,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
       String rightSize = Files.size(right) + " bytes";
       long mismatchOffset = Files.mismatch(left, right);
       String message =
-          "all that can be read is the same; the first byte that differs is " + mismatchOffset;
+          "the files and headers are the same, but the archives differ at byte " + mismatchOffset;
       return DifferenceSnippets.createDifference(
           "", ArchiveDifference.Kind.ARCHIVE, "encoding", leftSize, rightSize, List.of(message));
     } catch (IOException e) {

@@ -58,8 +58,8 @@ public final class DiskFileTree implements FileTree {
             if (entries.size() == MAX_FILES) {
               throw AsamanException.badFile(
                   root,
-                  "has more than " + MAX_FILES + " files",
-                  Hint.of("move large data out of it"));
+                  "cannot verify a directory with more than " + MAX_FILES + " files",
+                  Hint.of("move data files out of the directory"));
             }
             boolean isRegularFile =
                 attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));

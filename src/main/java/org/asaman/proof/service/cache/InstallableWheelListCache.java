@@ -13,6 +13,8 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -150,12 +152,19 @@ public final class InstallableWheelListCache {
         .min(Comparator.naturalOrder())
         .map(epochDay ->
             new ProgressEvent.Warning(
-                "the index did not answer for %s, such as %s; using its answer of %s, which is %s old"
-                    .formatted(
-                        ProblemFormatter.pluralize(staleEpochDayByRelease.size(), "package"),
-                        staleEpochDayByRelease.keySet().iterator().next(),
-                        LocalDate.ofEpochDay(epochDay),
-                        ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day"))));
+                Message.of(
+                        "using cached index data from %s, which is %s old"
+                            .formatted(
+                                LocalDate.ofEpochDay(epochDay),
+                                ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day")))
+                    .withCause(
+                        "the index did not answer for %s, such as %s"
+                            .formatted(
+                                ProblemFormatter.pluralize(
+                                    staleEpochDayByRelease.size(), "package"),
+                                staleEpochDayByRelease.keySet().iterator().next()))
+                    .withHints(
+                        Hint.of("to check newer uploads, run again once the index is back"))));
   }
 
   private static long currentEpochDay() {
