@@ -1,10 +1,10 @@
 package org.asaman.engine.service.event;
 
 import org.asaman.formats.problem.Hint;
-/// Receives the progress events of a command. Implementations must be thread-safe, because events
-/// come from any thread.
 import org.asaman.formats.problem.Message;
 
+/// Receives the progress events of a command. Implementations must be thread-safe, because events
+/// come from any thread.
 @FunctionalInterface
 public interface ProgressListener {
   void onEvent(ProgressEvent event);
