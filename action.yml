@@ -2,56 +2,56 @@ name: asaman
 description: Verifies that Python wheels match their source, or builds reproducible ones
 inputs:
   mode:
-    description: Either "sync", "verify" or "build"; "install" only puts asaman into $RUNNER_TEMP/asaman/bin
+    description: What to run, one of "sync", "verify" or "build". "install" only installs asaman into $RUNNER_TEMP/asaman/bin
     default: build
   targets:
-    description: The locks, requirements files or folders of wheels to verify, one a line; by default the project's lock
+    description: The lock files, requirements files or wheel directories to verify, one per line. Defaults to the project's lock file
     default: ""
   quick:
-    description: With "false" the verification rebuilds the wheels, which needs a sandbox
+    description: Verify without building. Set to "false" to rebuild the wheels, which requires a sandbox
     default: "true"
   repository:
-    description: With "true" the verification also compares each release with its repository
+    description: Set to "true" to also verify each release against its Git repository
     default: "false"
   since:
-    description: Verify only what is new since this commit, branch or tag; if empty, verify everything
+    description: Only verify files added since this commit, branch or tag. If empty, verify everything
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
-    description: The lock or requirements file to sync or build; by default the project's. The mode build prefers requirements.txt
+    description: The lock or requirements file to sync or build. Defaults to the project's, and build mode prefers requirements.txt
     default: ""
   output:
-    description: The folder that the wheels go to
+    description: The output directory for the wheels
     default: wheels
   stress:
-    description: With "true" every wheel is rebuilt twice under different conditions and must come out the same
+    description: In build mode, set to "true" to rebuild every wheel twice under different conditions, and fail if it changes
     default: "false"
   verify:
-    description: The old name of stress
+    description: The former name of the "stress" input
     default: "false"
   check:
-    description: With "true" the verified file must list the hashes of these very wheels; in sync mode this is --locked
+    description: Set to "true" to fail unless verified-*.txt lists the hashes of the built wheels. In sync mode, this passes --locked
     default: "false"
   arguments:
-    description: More arguments for asaman, one a line
+    description: Additional arguments for asaman, one per line
     default: ""
   version:
-    description: The version of asaman to take from PIP_FIND_LINKS, or else from this action's own checkout; never from an index
+    description: The asaman version to install, from PIP_FIND_LINKS or else from this action's checkout, and never from an index
     default: ""
   wheel:
-    description: The address of a wheel of asaman, ending with "#sha256=HASH", instead of this action's own checkout
+    description: The URL of an asaman wheel to install instead of this action's checkout. Must end with "#sha256=HASH"
     default: ""
   cache:
-    description: Whether the runner's cache keeps the built asaman; "auto" does in verify mode, but not for forks and tags
+    description: Whether to keep the built asaman in the Actions cache. "auto" does so in verify mode, except for forks and tags
     default: auto
   token:
-    description: A token for this GitHub host, with which the verification fetches the repositories of packages
+    description: A token for this GitHub host, used to fetch the repositories of packages during verification
     default: ""
 outputs:
   wheels:
-    description: The folder of wheels, as an absolute path
+    description: The absolute path of the wheel directory
     value: ${{ steps.build.outputs.wheels }}
   json:
-    description: The file with the outcome as JSON; there is none in sync mode
+    description: The path of the JSON report. Not set in sync mode
     value: ${{ steps.build.outputs.json || steps.verify.outputs.json }}
 runs:
   using: composite

@@ -12,15 +12,17 @@ import picocli.CommandLine.Command;
     customSynopsis = "asaman COMMAND [OPTIONS]",
     header = "Is the Python wheel that you install really built from its source?",
     description =
-        "asaman sync builds every wheel of your application from source, and asaman verify wheels proves that they came from your lock. asaman also compares published wheels with their source distribution and their repository.",
-    exitCodeList = "0:all is well",
+        "`asaman sync` builds your application's dependencies from source, and `asaman"
+            + " verify wheels` proves that they came from your lock file. asaman also compares"
+            + " published wheels with their source distribution and Git repository.",
+    exitCodeList = "0:success",
     footer = {
-      "asaman sync                  build the wheels of your lock, and install them",
-      "asaman verify wheels         rebuild your wheels, and compare",
+      "asaman sync                  build your locked dependencies, and install them",
+      "asaman verify wheels         rebuild your own wheels, and compare the results",
       "asaman verify --quick        compare published wheels with their source",
       "asaman verify --repository   rebuild published wheels, and check their commits",
-      "asaman stress .              does your project build the same everywhere?",
-      "asaman-generate              after asaman build, list the hashes for pip"
+      "asaman stress .              test whether your project builds reproducibly",
+      "asaman-generate              list the hashes of your built wheels for pip"
     })
 final class AsamanCommand extends ProgramCommand {
   @Override

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AffectedCommand;
 import org.asaman.apps.cli.commands.BuildCommand;
@@ -40,6 +42,7 @@ import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
@@ -85,45 +88,23 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     SUBCOMMANDS.put("completion", CompletionCommand::new);
   }
 
-  /// Maps commands and options known from pip or uv to the asaman equivalent that the error message
-  /// suggests, such as `install` to `asaman sync`.
-  private static final Map<String, String> SUGGESTED_REPLACEMENTS =
-      Map.ofEntries(
-          Map.entry("install", "asaman sync"),
-          Map.entry("wheel", "asaman build"),
-          Map.entry("download", "asaman bundle"),
-          Map.entry("compile", "asaman lock"),
-          Map.entry("check", "asaman verify"),
-          Map.entry("audit", "asaman verify"),
-          Map.entry("compare", "asaman diff"),
-          Map.entry("generate", "asaman-generate"),
-          Map.entry("version", "asaman --version"),
-          Map.entry("clean", "asaman cache"),
-          Map.entry("purge", "asaman cache"),
-          Map.entry("prune", "asaman cache"),
-          Map.entry("-w", "--output"),
-          Map.entry("-p", "--python"),
-          Map.entry("-e", "asaman build FOLDER"),
-          Map.entry("--editable", "asaman build FOLDER"),
-          Map.entry("-c", "a line '-c FILE' in the requirements file"),
-          Map.entry("--constraint", "a line '-c FILE' in the requirements file"),
-          Map.entry("--no-binary", "nothing instead: asaman always builds from source"),
-          Map.entry("--default-index", "--index-url"),
-          Map.entry("--offline", "--bundle with a file of asaman bundle"),
-          Map.entry("--generate-hashes", "uv pip compile --generate-hashes, or pip-compile"),
-          Map.entry("--upgrade", "asaman lock --upgrade"),
-          Map.entry("--frozen", "--locked"),
-          Map.entry("--no-hashes", "--no-hash"),
-          Map.entry("--no-cache-dir", "--cache-dir with a new folder"),
-          Map.entry("--wheel-dir", "--output"),
-          Map.entry("--out-dir", "--output"),
-          Map.entry("--config-settings", "'config-settings' in [tool.asaman.packages.NAME]"),
-          Map.entry("--build-constraint", "the variable PIP_BUILD_CONSTRAINT"),
-          Map.entry("--no-cache", "--cache-dir with a new folder"),
-          Map.entry("--no-deps", "nothing instead: asaman builds only what is listed"),
-          Map.entry(
-              "--require-hashes",
-              "nothing instead: hashes are required unless you give --no-hash"));
+  /// Maps options known from pip or uv to the asaman option that does the same.
+  private static final Map<String, String> EQUIVALENT_OPTIONS =
+      Map.of(
+          "-w",
+          "--output",
+          "--wheel-dir",
+          "--output",
+          "--out-dir",
+          "--output",
+          "-p",
+          "--python",
+          "--default-index",
+          "--index-url",
+          "--frozen",
+          "--locked",
+          "--no-hashes",
+          "--no-hash");
 
   private final String programName;
   private final Console console;
@@ -298,9 +279,9 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
             .build());
     Map<String, String> exitCodeDescriptions =
         new LinkedHashMap<>(command.usageMessage().exitCodeList());
-    exitCodeDescriptions.put("2", "wrong usage or unreadable input");
-    exitCodeDescriptions.put("70", "a bug in asaman; the message names a file for your report");
-    exitCodeDescriptions.put("130", "stopped by Ctrl-C (143: by SIGTERM)");
+    exitCodeDescriptions.put("2", "invalid usage or unreadable input");
+    exitCodeDescriptions.put("70", "a bug in asaman: report it with the file that the error names");
+    exitCodeDescriptions.put("130", "interrupted by Ctrl-C (143 for SIGTERM)");
     command.usageMessage().exitCodeList(exitCodeDescriptions);
     commandLine
         .getSubcommands()
@@ -310,18 +291,36 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
   }
 
   private int reportUsageError(CommandLine.ParameterException e) {
-    Hint hint = Hint.of("see " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+    Hint hint = helpHint(e.getCommandLine().getCommandSpec());
     String message =
         String.valueOf(e.getMessage())
             .lines()
             .findFirst()
-            .orElse("wrong usage")
+            .orElse("invalid usage")
+            .replaceFirst("positional parameter at index \\S+ \\((.*?)\\)", "$1")
+            .replaceFirst("expected one of \\[(.*?)] \\(case-insensitive\\)", "expected one of $1,")
             .replaceFirst("is not an? (int|long)$", "is not a whole number");
     console.problem(
         e instanceof UnmatchedArgumentException unmatchedError
             ? describeUnknownArgument(unmatchedError, hint)
-            : new Problem.Usage(message, hint));
+            : new Problem.Usage(formatParserError(message).withHints(hint)));
     return ExitCode.USAGE;
+  }
+
+  /// Converts picocli's `Invalid value for option '--jobs': REASON` to a summary and a cause.
+  private static Message formatParserError(String text) {
+    Matcher invalidValue = Pattern.compile("Invalid (value for .*?): (.*)").matcher(text);
+    return invalidValue.matches()
+        ? Message.of("invalid " + invalidValue.group(1)).withCause(invalidValue.group(2))
+        : Message.of(
+            text.replaceFirst("^Missing required parameter for", "missing value for")
+                .replaceFirst("^Missing required parameter", "missing required argument")
+                .replaceFirst("^Expected parameter", "expected a value"));
+  }
+
+  private static Hint helpHint(CommandSpec command) {
+    return Hint.command(
+        "for usage, run", List.of((command.qualifiedName() + " --help").split(" ", -1)));
   }
 
   /// Returns the usage error for an unknown command, option or argument, with a suggested
@@ -332,29 +331,81 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     boolean isTopLevel = e.getCommandLine().getCommandName().equals("asaman");
     if (isTopLevel && !isOption && Files.exists(Path.of(argument))) {
       return new Problem.Usage(
-          "'" + argument + "' is not a command", Hint.of("build it with asaman build " + argument));
+          "'" + argument + "' is not a command",
+          Hint.command("to build it, run", "asaman", "build", argument));
     }
     if (isTopLevel && !isOption && argument.matches(".*[./].*")) {
-      return new Problem.Usage("'" + argument + "' not found", hint);
+      return new Problem.Usage(
+          "'" + argument + "' is neither a command nor an existing file", hint);
     }
     CommandSpec command = e.getCommandLine().getCommandSpec();
     Set<String> validNames =
         isOption ? command.optionsMap().keySet() : command.subcommands().keySet();
-    List<Hint> meant =
-        Optional.ofNullable(SUGGESTED_REPLACEMENTS.get(argument.replaceFirst("=.*", "")))
-            .filter(replacement ->
-                replacement.matches("(asaman|uv) .*")
-                    || Stream.of(replacement.split(" "))
-                        .filter(part -> part.startsWith("--"))
-                        .allMatch(validNames::contains))
-            .or(() -> SpellingSuggester.suggest(argument, validNames))
-            .map(replacement -> Hint.of("use " + replacement))
+    String name = argument.replaceFirst("=.*", "");
+    List<Hint> corrections =
+        findReplacementHint(name, validNames)
+            .or(() ->
+                Optional.ofNullable(EQUIVALENT_OPTIONS.get(name))
+                    .filter(validNames::contains)
+                    .or(() -> SpellingSuggester.suggest(argument, validNames))
+                    .map(replacement -> Hint.of("did you mean `" + replacement + "`?")))
             .stream()
             .toList();
     String messagePrefix =
         isOption ? "unknown option '" : isTopLevel ? "unknown command '" : "unknown argument '";
     return new Problem.Usage(
-        Message.of(messagePrefix + argument + "'").withHints(meant).withHints(hint));
+        Message.of(messagePrefix + argument + "'").withHints(corrections).withHints(hint));
+  }
+
+  /// Returns what to do instead of a command or option known from pip or uv, such as `install`.
+  private static Optional<Hint> findReplacementHint(String name, Set<String> validNames) {
+    return Optional.ofNullable(
+        switch (name) {
+          case "install" ->
+              Hint.command("to build and install your dependencies, run", "asaman", "sync");
+          case "wheel" -> Hint.command("to build wheels, run", "asaman", "build");
+          case "download" ->
+              Hint.command("to download the inputs of an offline build, run", "asaman", "bundle");
+          case "compile" -> Hint.command("to lock the build dependencies, run", "asaman", "lock");
+          case "check", "audit" ->
+              Hint.command("to check wheels against their source, run", "asaman", "verify");
+          case "compare" -> Hint.of("to compare two wheels, pass them to `asaman diff`");
+          case "generate" ->
+              Hint.command("to list the hashes of your wheels, run", "asaman-generate");
+          case "version" -> Hint.command("to show the version, run", "asaman", "--version");
+          case "clean", "purge", "prune" ->
+              Hint.command("to see how to prune the cache, run", "asaman", "cache", "--help");
+          case "-e", "--editable" ->
+              Hint.of("to build a project, pass its directory to `asaman build`");
+          case "-c", "--constraint" ->
+              Hint.of("add a `-c FILE` line to the requirements file instead");
+          case "--no-binary" -> Hint.of("remove it, as asaman builds from source by default");
+          case "--no-deps" -> Hint.of("remove it, as asaman builds only the listed packages");
+          case "--generate-hashes" ->
+              Hint.of("pass it to `uv pip compile` or `pip-compile` instead");
+          case "--upgrade" -> Hint.of("pass it to `asaman sync` or `asaman lock` instead");
+          case "--build-constraint" ->
+              Hint.of("set the environment variable PIP_BUILD_CONSTRAINT instead");
+          case "--config-settings" ->
+              PackageSettingsFile.DEFAULT.packageHint(
+                  "to configure the build backend of package NAME",
+                  "NAME",
+                  "config-settings",
+                  Map.of("KEY", "VALUE"));
+          case "--offline" ->
+              validNames.contains("--bundle")
+                  ? Hint.of("pass `--bundle` with a file that `asaman bundle` created")
+                  : null;
+          case "--no-cache", "--no-cache-dir" ->
+              validNames.contains("--cache-dir")
+                  ? Hint.of("pass `--cache-dir` with a new directory")
+                  : null;
+          case "--require-hashes" ->
+              validNames.contains("--no-hash")
+                  ? Hint.of("remove it, as hashes are required unless you pass `--no-hash`")
+                  : null;
+          default -> null;
+        });
   }
 
   private int reportFailure(Exception e) {
@@ -391,9 +442,9 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       Files.write(
           reportFile,
           SecretRedactor.redact(reportText.toString()).getBytes(StandardCharsets.UTF_8));
-      hints = List.of(Hint.of("please report it with " + reportFile));
+      hints = List.of(Hint.of("please report it, and attach " + reportFile));
     } catch (IOException _) {
-      hints = List.of();
+      hints = List.of(Hint.of("please report it with the command that you ran"));
     }
     console.error(
         Message.of("this is a bug in asaman (" + e.getClass().getSimpleName() + ")")

@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "completion",
     customSynopsis = "asaman completion bash|zsh",
-    header = "Print a script that completes commands and options in your shell.",
-    description = "To use it in this session, run: source <(asaman completion bash)",
-    exitCodeList = "0:the script is printed")
+    header = "Print a shell completion script.",
+    description = "To enable completion in this shell, run `source <(asaman completion bash)`.",
+    exitCodeList = "0:the script was printed")
 final class CompletionCommand extends ProgramCommand {
   /// The supported shells. Bash and zsh get an identical completion script.
   enum Shell {
@@ -51,7 +51,7 @@ final class CompletionCommand extends ProgramCommand {
   private static final String ZSH_AUTOLOAD_SNIPPET =
       "[ \"${funcstack[1]-}\" != _asaman ] || _bash_complete -o default -F _complete_$service";
 
-  @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
+  @Parameters(paramLabel = "SHELL", description = "The shell: bash or zsh.")
   Shell shell = Shell.BASH;
 
   @Override

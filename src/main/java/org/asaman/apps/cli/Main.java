@@ -29,15 +29,15 @@ public final class Main {
     } catch (LinkageError e) {
       System.err.printf(
           MessagePrinter.FATAL_ERROR_FORMAT,
-          "asaman cannot read its own program (" + e + ")",
-          "allow more open files with ulimit -n");
+          "failed to load asaman's own program files (" + e + ")",
+          "raise the limit on open files with `ulimit -n`, or reinstall asaman");
       System.exit(ExitCode.USAGE);
     } catch (VirtualMachineError e) {
       // An uncaught error would exit with 1, which asaman reserves for failed builds and checks.
       System.err.printf(
           MessagePrinter.FATAL_ERROR_FORMAT,
           "asaman ran out of memory or threads (" + e + ")",
-          "raise the limits of ulimit or your container");
+          "raise the memory and process limits of your shell (`ulimit`) or container");
       System.exit(ExitCode.BUG);
     }
   }

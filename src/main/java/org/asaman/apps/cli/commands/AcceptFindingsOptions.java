@@ -30,27 +30,27 @@ final class AcceptFindingsOptions {
   @Option(
       names = "--accept",
       description =
-          "Accept findings, and write them to "
+          "Review each package's findings, and save those that you accept in "
               + AcceptedFindingsFile.FILE_NAME
-              + ". Asks about each package.")
+              + ".")
   boolean enabled;
 
   @Option(
       names = "--reason",
       paramLabel = "TEXT",
-      description = "With --accept: accept every finding for this reason, without asking.")
+      description = "With `--accept`, accept every finding for this reason, without prompting.")
   Optional<String> reason = Optional.empty();
 
   void checkUsage(List<String> targets) {
-    throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", Hint.of("add it"));
+    throwUsageIf(reason.isPresent() && !enabled, "`--reason` requires `--accept`");
     throwUsageIf(
         reason.filter(reasonText -> !VerificationConfig.isValidReason(reasonText)).isPresent(),
-        "--reason is empty",
-        Hint.of("say why you accept the findings"));
+        "`--reason` is empty",
+        Hint.of("pass a text that explains why you accept the findings"));
     throwUsageIf(
         enabled && reason.isEmpty() && (targets.contains("-") || !Console.isStdinTerminal()),
-        "--accept asks about each package, and there is no terminal",
-        Hint.of("pass --reason TEXT to accept everything"));
+        "`--accept` cannot prompt, as there is no terminal to read answers from",
+        Hint.of("to accept every finding without a prompt, pass `--reason` with your reason"));
   }
 
   /// Updates each project's accepted-findings file: adds the findings that the user accepts now,
@@ -109,7 +109,7 @@ final class AcceptFindingsOptions {
                 project.mayBeRequiredElsewhere().or(undecidedPackages::contains));
     droppedFindings.stream()
         .map(finding ->
-            "dropped, as it no longer applies: "
+            "removed an accepted finding that no longer applies: "
                 + finding.name()
                 + ": "
                 + finding.describeSubject())
@@ -119,11 +119,14 @@ final class AcceptFindingsOptions {
         project.file(), reason.isEmpty() ? List.of() : addedFindings, droppedFindings);
     console.status(
         addedFindings.isEmpty() && droppedFindings.isEmpty()
-            ? "no decision was added or dropped"
-            : "wrote %s: added %s, dropped %s; commit it"
+            ? "no accepted finding was added or removed"
+            : "wrote %s: added %s, removed %s"
                 .formatted(
                     project.file(),
-                    ProblemFormatter.pluralize(addedFindings.size(), "decision"),
+                    ProblemFormatter.pluralize(addedFindings.size(), "accepted finding"),
                     droppedFindings.size()));
+    if (!addedFindings.isEmpty() || !droppedFindings.isEmpty()) {
+      console.hint(Hint.of("commit " + project.file()));
+    }
   }
 }

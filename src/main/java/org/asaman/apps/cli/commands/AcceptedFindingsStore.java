@@ -101,7 +101,7 @@ public final class AcceptedFindingsStore {
             .getBytes(UTF_8);
     ExceptionTranslator.write(
         file,
-        Hint.of("check its folder's permissions"),
+        Hint.of("check the permissions of its directory"),
         () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(content)));
   }
 }

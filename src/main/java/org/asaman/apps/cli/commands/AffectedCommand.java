@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -24,12 +25,18 @@ import picocli.CommandLine.Parameters;
 /// as a compromised build tool.
 @Command(
     name = "affected",
-    customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",
+    customSynopsis = "asaman affected REQUIREMENT [DIR...]",
     header = "List the wheels that were built with a package.",
     description =
-        "In a synced project, reads asaman's lock and the wheels that the verified file lists. Elsewhere, reads build records, signed results and the bills of materials in published wheels. Use it when a build tool, a crate or a bundled library turns out to be"
-            + " malicious or broken.",
-    exitCodeList = {"0:no wheel was built with it", "1:at least one wheel was, or may have been"},
+        "Use this when a build dependency, Rust crate or bundled library turns out to be"
+            + " malicious or broken. After `asaman sync`, it searches the build lock"
+            + " (*.build.toml) and the wheels listed in verified-*.txt. Elsewhere, it searches"
+            + " the build records next to wheels, signed results, and the SBOMs in published"
+            + " wheels.",
+    exitCodeList = {
+      "0:no wheel was built with the package",
+      "1:at least one wheel is or may be affected"
+    },
     footer = {
       "asaman affected setuptools==80.9.0",
       "asaman affected openssl",
@@ -39,26 +46,29 @@ public final class AffectedCommand extends ProgramCommand {
   @Parameters(
       index = "0",
       paramLabel = "REQUIREMENT",
-      description = "A package, with or without versions, such as setuptools==80.9.0.")
+      description =
+          "A package name with an optional version specifier, such as setuptools==80.9.0.")
   private String requirement = "";
 
   @Parameters(
       index = "1..*",
-      paramLabel = "FOLDER",
-      description = "Folders of wheels or of signed results (default: wheels and evidence).")
+      paramLabel = "DIR",
+      description = "Directories of wheels or signed results (default: ./wheels and ./evidence).")
   private List<Path> directories = List.of();
 
   @Override
   public Integer call() throws InterruptedException {
     Requirement suspectRequirement =
         ExceptionTranslator.parseArgument(
-            () -> Requirement.parse(requirement), "", Hint.of("write it like setuptools==80.9.0"));
+            () -> Requirement.parse(requirement),
+            "",
+            Hint.of("pass a requirement such as setuptools==80.9.0"));
     List<Path> searchDirectories =
         directories.isEmpty() ? BuildInventory.defaultFolders() : directories;
     throwUsageIf(
         searchDirectories.isEmpty(),
-        "there is neither a folder wheels nor evidence here",
-        Hint.of("name a folder"));
+        "found no `wheels` or `evidence` directory to search",
+        Hint.of("pass the directory of your wheels after the requirement"));
     BuildInventory inventory =
         BuildInventory.read(
             searchDirectories,
@@ -67,8 +77,8 @@ public final class AffectedCommand extends ProgramCommand {
     List<WheelBuildToolInventory> builds = inventory.all();
     throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
-        "there is neither a build record nor a signed result",
-        Hint.of("name the folder of your wheels or of signed results"));
+        "found no build record (*" + BuildRecord.SUFFIX + ") or signed result to search",
+        Hint.of("pass a directory of wheels that asaman built, or of signed results"));
     SortedSet<String> lines = new TreeSet<>();
     for (WheelBuildToolInventory build : builds) {
       String wheelLabel = build.wheelFileName() + "  sha256:" + build.sha256();
@@ -100,11 +110,14 @@ public final class AffectedCommand extends ProgramCommand {
               + suspectRequirement);
     }
     if (!wheelsWithUnknownTools.isEmpty()) {
-      console.printLine("not known what these were built with: " + wheelsWithUnknownTools);
+      console.printLine(
+          "may be affected, as their build dependencies are unknown: " + wheelsWithUnknownTools);
     }
     if (inventory.lacksOwnWheels()) {
       console.printMessage(
-          Message.of("to search your own wheels too, fetch them with asaman sync --locked"));
+          Message.of(
+              "some of the project's own wheels are missing, and were not searched",
+              Hint.command("to fetch them, run", "asaman", "sync", "--locked")));
     }
     AsamanException.throwIfAny(inventory.outdated());
     return lines.isEmpty() && wheelsWithUnknownTools.isEmpty() ? ExitCode.OK : ExitCode.FAILED;

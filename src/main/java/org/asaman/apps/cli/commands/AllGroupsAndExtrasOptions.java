@@ -8,10 +8,10 @@ import picocli.CommandLine.Option;
 /// The `--all-groups` and `--all-extras` options, which select every dependency group or extra of a
 /// lock file.
 final class AllGroupsAndExtrasOptions {
-  @Option(names = "--all-groups", description = "Take all dependency groups of the lock file.")
+  @Option(names = "--all-groups", description = "Include all dependency groups.")
   boolean allGroups;
 
-  @Option(names = "--all-extras", description = "Take all extras of the locked project.")
+  @Option(names = "--all-extras", description = "Include all extras.")
   boolean allExtras;
 
   GroupAndExtraSelection toSelection(boolean installed, List<String> groups, List<String> extras) {

@@ -12,7 +12,7 @@ final class AsOfDateOptionConverter implements ITypeConverter<ExcludeNewerCutoff
     ExcludeNewerCutoff cutoff =
         CommonCommandOptions.parseOptionValue(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
     if (cutoff.instant().isAfter(Instant.now())) {
-      throw new TypeConversionException("'" + text + "' lies in the future");
+      throw new TypeConversionException("'" + text + "' is in the future");
     }
     return cutoff;
   }

@@ -20,15 +20,15 @@ final class AttestationSigningOptions {
   @Option(
       names = "--sign",
       paramLabel = "KEY",
-      description = "Sign the results with this key. Make one with asaman key new.")
+      description = "Sign the results with this private key file (see `asaman key new`).")
   Optional<Path> keyFile = Optional.empty();
 
   @Option(
       names = "--evidence",
       paramLabel = "DIR",
       description =
-          "Put signed results into this folder. Copied to a web server, others can use it (default:"
-              + " evidence; for asaman build, beside each wheel).")
+          "Write signed results to this directory, which you can publish on a web server"
+              + " (default: ./evidence, or next to each wheel for `asaman build`).")
   Optional<Path> directory = Optional.empty();
 
   /// Reads the `--sign` key, if any. Call this before the builds start, because it may prompt for a
@@ -36,8 +36,8 @@ final class AttestationSigningOptions {
   Optional<SigningKey> readKey(Console console) {
     throwUsageIf(
         directory.isPresent() && keyFile.isEmpty(),
-        "--evidence is for signed results",
-        Hint.of("name your key with --sign KEY"));
+        "`--evidence` requires `--sign`",
+        Hint.of("pass your private key file with `--sign`"));
     return keyFile.map(
         file -> SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file)));
   }
@@ -53,8 +53,8 @@ final class AttestationSigningOptions {
   Path resolveDirectory() {
     throwUsageIf(
         directory.isEmpty() && Files.isSymbolicLink(DEFAULT_DIRECTORY),
-        DEFAULT_DIRECTORY + " is a link to another place",
-        Hint.of("remove the link, or name another folder"));
+        DEFAULT_DIRECTORY + " is a symbolic link, so signed results cannot be written to it",
+        Hint.of("remove the link, or pass another directory with `--evidence`"));
     return directory.orElse(DEFAULT_DIRECTORY);
   }
 }

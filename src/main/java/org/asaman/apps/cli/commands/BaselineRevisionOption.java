@@ -14,20 +14,19 @@ final class BaselineRevisionOption {
   @Option(
       names = "--since",
       paramLabel = "REF",
-      description =
-          "Verify only the files that are new since this git revision or older lock file.")
+      description = "Only verify files added since this Git revision or older lock file.")
   Optional<String> revisionOrLockFile = Optional.empty();
 
   Optional<BaselineRevision> resolveBaseline(
       boolean isSupportedByTargets, Map<String, String> environment) {
     throwUsageIf(
         revisionOrLockFile.isPresent() && !isSupportedByTargets,
-        "--since is for lock and requirements files or synced wheels, and none is named",
-        Hint.of("name one"));
+        "`--since` requires a lock file, a requirements file or wheels from `asaman sync`",
+        Hint.of("pass the path of a file such as uv.lock or requirements.txt"));
     throwUsageIf(
         revisionOrLockFile.filter(String::isBlank).isPresent(),
-        "--since is empty",
-        Hint.of("name a git revision or an older lock file"));
+        "`--since` is empty",
+        Hint.of("pass a Git revision or an older lock file, such as `--since main`"));
     return revisionOrLockFile.map(name -> new BaselineRevision(name, environment));
   }
 }

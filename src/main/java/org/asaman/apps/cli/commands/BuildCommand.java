@@ -36,16 +36,16 @@ import picocli.CommandLine.Option;
     customSynopsis = "asaman build [TARGET...] [OPTIONS]",
     header = "Build reproducible wheels from source.",
     description =
-        "The same source, build tools, Python and compilers give the same bytes, unless a build"
-            + " writes the time or random values into its wheel. A hermetic lock pins all four."
-            + " Builds run in a sandbox without a network. A record beside each wheel lists its"
-            + " inputs.",
-    exitCodeList = {"0:every wheel was built", "1:something was not built, or is not reproducible"},
+        "The same source, build dependencies, Python and compilers produce the same"
+            + " bytes, unless a build embeds the time or random values. To lock all four, run"
+            + " `asaman lock --hermetic`. Builds run in a sandbox without network access. A"
+            + " build record next to each wheel lists its inputs.",
+    exitCodeList = {"0:every wheel was built", "1:a build failed or is not reproducible"},
     footer = {
-      "asaman build                  what your lock or requirements file lists",
+      "asaman build                  build the packages in your lock file",
       "asaman build requirements.txt -o dist",
-      "asaman build .                your own project",
-      "asaman build . --release      the same for an upload, into dist/"
+      "asaman build .                build your own project",
+      "asaman build . --release      build your project into dist/, ready to upload"
     })
 public final class BuildCommand extends ProgramCommand {
   @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
@@ -54,18 +54,19 @@ public final class BuildCommand extends ProgramCommand {
       names = {"-o", "--output"},
       paramLabel = "DIR",
       description =
-          "Write wheels and their records here (default: ./wheels, or the project's dist with --release).")
+          "The directory for wheels and build records (default: ./wheels, or the project's"
+              + " dist/ with `--release`).")
   Optional<Path> outputDirectory = Optional.empty();
 
   @Option(
       names = "--release",
       description =
-          "Write your project's source distribution, and the wheel built from it, ready to upload.")
+          "Build your project's source distribution, and a wheel from it, ready to upload.")
   public boolean release;
 
   @Option(
       names = "--check",
-      description = "Then rebuild each wheel under different conditions, as asaman stress does.")
+      description = "Also rebuild each wheel under different conditions, as `asaman stress` does.")
   boolean checkReproducibility;
 
   @Option(
@@ -77,7 +78,7 @@ public final class BuildCommand extends ProgramCommand {
   @Option(
       names = "--keep-sources",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Copy the source distributions beside the wheels.")
+      description = "Copy the source distributions next to the wheels.")
   boolean keepSources;
 
   @Option(
@@ -107,19 +108,19 @@ public final class BuildCommand extends ProgramCommand {
     inputOptions.resolveTargets(release);
     throwUsageIf(
         release && !inputOptions.isSingleProject(),
-        "--release takes one project folder",
-        Hint.of("run asaman build . --release in your project"));
+        "`--release` requires exactly one project directory",
+        Hint.command("in your project's directory, run", "asaman", "build", ".", "--release"));
     throwUsageIf(
         release && (keepRawWheels || inputOptions.noIsolation),
-        "--release cannot be combined with --raw or --no-isolation",
-        Hint.of("leave these out, so that others get the same bytes"));
+        "`--release` cannot be combined with `--raw` or `--no-isolation`",
+        Hint.of("remove `--raw` and `--no-isolation`, so that others can reproduce the release"));
     repairOptions.checkUsage(keepRawWheels);
     BuildRequest request = createRequest();
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),
-        "--check and --sign cannot be combined",
-        Hint.of("run asaman stress --sign"));
+        "`--check` and `--sign` cannot be combined",
+        Hint.of("to check and sign in one run, use `asaman stress` with `--sign`"));
     if (checkReproducibility) {
       ReproducibilityCheckRunner checkRunner =
           new ReproducibilityCheckRunner(
@@ -170,8 +171,8 @@ public final class BuildCommand extends ProgramCommand {
               .orElse(
                   release
                       ? outputLayout().recordsFolder(resolveOutputDirectory()).toString()
-                      : "the folder of the wheels");
-      console.status("signed what was built, in " + attestationLocation);
+                      : "the directory of the wheels");
+      console.status("wrote the signed results to " + attestationLocation);
     }
   }
 

@@ -39,14 +39,14 @@ public final class BuildInputOptions {
   @Parameters(
       paramLabel = "TARGET",
       description =
-          "A requirements or lock file, a project folder, or a source distribution. Default: what"
-              + " this folder has.")
+          "A lock file, requirements file, project directory or source distribution"
+              + " (default: found in the current directory).")
   List<Path> targets = List.of();
 
   @Option(
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
-      description = "Build what a requirements file lists.")
+      description = "Build the packages in a requirements file.")
   List<Path> requirementsFiles = List.of();
 
   @Option(
@@ -58,20 +58,21 @@ public final class BuildInputOptions {
   @Option(
       names = {"-d", "--directory"},
       paramLabel = "DIR",
-      description = "Build every source distribution in a folder.")
+      description = "Build every source distribution in a directory.")
   List<Path> sdistDirectories = List.of();
 
   @Option(
       names = "--locked",
       order = CommandHelpFormatter.BUILD_SECTION,
-      description = "Fail if the file that asaman lock writes is missing or out of date.")
+      description =
+          "Fail if the build lock, which `asaman lock` writes, is missing or out of date.")
   boolean locked;
 
   @Option(
       names = "--bundle",
       paramLabel = "FILE",
       order = CommandHelpFormatter.BUILD_SECTION,
-      description = "Build offline, with everything from this file of asaman bundle.")
+      description = "Build offline from a file that `asaman bundle` created.")
   Optional<Path> bundle = Optional.empty();
 
   @Option(
@@ -79,14 +80,14 @@ public final class BuildInputOptions {
       paramLabel = "FROM",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Install build tools from wheels (binary, the default), or build them too (source, needs"
-              + " asaman lock).")
+          "Install build dependencies from wheels (binary, the default), or build them too"
+              + " (source, which requires `asaman lock`).")
   BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
   @Option(
       names = {"--no-isolation", "--no-build-isolation"},
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Build with the packages of your interpreter, and install no build tools.")
+      description = "Disable build isolation. Build dependencies must already be installed.")
   boolean noIsolation;
 
   @Option(names = "--skip-build-deps", hidden = true)
@@ -115,7 +116,7 @@ public final class BuildInputOptions {
         sdistDirectories.stream()
             .flatMap(directory ->
                 FolderArgumentExpander.listMatching(
-                    directory, SDIST_NAME_PATTERN, "holds no source distribution")
+                    directory, SDIST_NAME_PATTERN, "the directory contains no source distribution")
                     .stream());
     return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
@@ -185,7 +186,9 @@ public final class BuildInputOptions {
     for (Path source : sdistFiles) {
       if (!Files.isRegularFile(source)) {
         throw AsamanException.badFile(
-            source, "is not a file", Hint.of("name a source distribution"));
+            source,
+            "the path does not exist or is not a file",
+            Hint.of("pass the path of a source distribution, such as a .tar.gz file"));
       }
     }
     checkUsage();
@@ -213,12 +216,13 @@ public final class BuildInputOptions {
     } else {
       throwUsageIf(
           target.toString().endsWith(".whl"),
-          target + " is already built",
-          Hint.of("to check it, run asaman verify " + target));
+          target + " is a wheel, so it is already built",
+          Hint.command("to check it against its source, run", "asaman", "verify", target));
       throwUsageIf(
           !Files.exists(target) && !PipedInputBuffer.isPipe(target),
           "'" + target + "' not found",
-          Hint.of("name a requirements file, a project folder or a source distribution"));
+          Hint.of(
+              "pass the path of a requirements file, project directory or source distribution"));
       requirementsFiles.add(target);
     }
   }
@@ -228,25 +232,25 @@ public final class BuildInputOptions {
     String option = findOptionRequiringLock().orElse("");
     throwUsageIf(
         needsLock && !(sdistFiles.isEmpty() && sdistDirectories.isEmpty()),
-        option + " needs a lock file, and a source distribution has none",
-        Hint.of("name a requirements file"));
+        "`" + option + "` cannot be used with a source distribution, which has no lock file",
+        Hint.of("pass a lock or requirements file instead, or remove the option"));
     throwUsageIf(
         !projectDirectories.isEmpty()
             && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
-        "--bundle and --build-deps=source are not for project folders",
-        Hint.of("name a requirements file"));
+        "`--bundle` and `--build-deps=source` cannot be used with a project directory",
+        Hint.of("pass a lock or requirements file instead, or remove the option"));
     throwUsageIf(
         needsLock && noIsolation,
-        option + " and --no-isolation cannot be combined",
-        Hint.of("use one of them"));
+        "`" + option + "` and `--no-isolation` cannot be combined",
+        Hint.of("remove one of them"));
     throwUsageIf(
         buildDeps == BuildDepsInstallMode.SOURCE && skipBuildDeps,
-        "--build-deps=source and --skip-build-deps cannot be combined",
-        Hint.of("use one of them"));
+        "`--build-deps=source` and `--skip-build-deps` cannot be combined",
+        Hint.of("remove one of them"));
     throwUsageIf(
         bundle.isPresent() && requirementsFiles.size() > 1,
-        "a bundle belongs to one requirements file",
-        Hint.of("name only that file"));
+        "`--bundle` cannot be used with more than one requirements file",
+        Hint.of("pass only the file that the bundle was created from"));
   }
 
   private static AsamanException createNoTargetError(Path directory) {
@@ -255,10 +259,10 @@ public final class BuildInputOptions {
             .map(Path::toString)
             .toList();
     return AsamanException.usage(
-        "this folder has neither a requirements or lock file nor a project",
+        "found no lock file, requirements file or Python project in the current directory",
         files.isEmpty()
-            ? Hint.of("name a file, a project folder or a source distribution")
-            : Hint.of("name one of " + String.join(", ", files)));
+            ? Hint.of("pass a requirements file, project directory or source distribution")
+            : Hint.of("pass one of these files: " + String.join(", ", files)));
   }
 
   /// Returns the project directory if `target` is a Python project's directory, `pyproject.toml` or

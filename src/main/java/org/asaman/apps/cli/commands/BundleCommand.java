@@ -21,26 +21,26 @@ import picocli.CommandLine.Option;
 @Command(
     name = "bundle",
     customSynopsis = "asaman bundle [FILE] [-o BUNDLE] [OPTIONS]",
-    header = "Pack all that a locked build needs into one file, to build offline.",
+    header = "Pack sources and build tools for an offline build.",
     description =
-        "Make the lock file first, with asaman lock. Then build with asaman build FILE --bundle"
-            + " BUNDLE.",
-    exitCodeList = {"0:the bundle is written", "1:something could not be fetched"})
+        "Writes everything that a locked build needs into one file. Run `asaman lock`"
+            + " first. To build from the bundle, run `asaman build FILE --bundle BUNDLE`.",
+    exitCodeList = {"0:the bundle was written", "1:a download failed"})
 public final class BundleCommand extends ProgramCommand {
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "BUNDLE",
-      description = "Write this file (default: ${DEFAULT-VALUE}).")
+      description = "The output file (default: ${DEFAULT-VALUE}).")
   Path bundleFile = Path.of("bundle.tar");
 
   @Option(
       names = "--build-deps",
       paramLabel = "FROM",
       description =
-          "binary (the default): pack the wheels of all build tools. source: pack their sources, and"
-              + " wheels only of those that are not built.")
+          "How to pack build dependencies. binary (the default): as wheels. source: as"
+              + " source distributions, except those that are not built.")
   BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();

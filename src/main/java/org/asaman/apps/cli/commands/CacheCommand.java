@@ -20,6 +20,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -29,13 +30,13 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "cache",
     customSynopsis = "asaman cache [--max-size SIZE] [--unused DAYS] [--repair]",
-    header = "Show how large the cache is, make it smaller, or repair it.",
+    header = "Show the size of the cache, prune it, or repair it.",
     description =
-        "The cache holds downloads, results, logs and build environments. Once a day, asaman checks"
-            + " its size, and above the limit deletes what you have not used for longest. What"
-            + " running commands use stays. When no asaman runs, you can also delete the whole"
-            + " folder: later runs take longer, and the old logs are gone.",
-    exitCodeList = "0:all is well",
+        "The cache holds downloads, results, logs and build environments. Once a day,"
+            + " asaman prunes it to its size limit, starting with the least recently used"
+            + " entries. Entries in use are kept. While asaman is not running, you can delete"
+            + " the whole directory: later runs take longer, and the old logs are lost.",
+    exitCodeList = "0:success",
     footer = {"asaman cache --unused 30", "asaman cache --max-size 5GB"})
 public final class CacheCommand extends ProgramCommand {
   /// Maps each cache subdirectory to its description in the disk usage report.
@@ -44,7 +45,7 @@ public final class CacheCommand extends ProgramCommand {
           "cas",
           "downloads, sources and wheels",
           "ac",
-          "what was built from what",
+          "records of earlier builds",
           "trees",
           "build environments",
           "roots",
@@ -61,42 +62,40 @@ public final class CacheCommand extends ProgramCommand {
       paramLabel = "SIZE",
       converter = ByteSizeConverter.class,
       description =
-          "Shrink the cache to this size now, such as 500MB or 50GB, and keep this limit (default:"
-              + " 20GB).")
+          "Set the size limit, such as 500MB or 50GB, and prune the cache to it now"
+              + " (default: 20GB).")
   Optional<Long> maxSizeBytes = Optional.empty();
 
   @Option(
       names = "--unused",
       paramLabel = "DAYS",
-      description = "Delete what you have not used for so many days.")
+      description = "Delete entries not used for this many days.")
   Optional<Integer> maxUnusedDays = Optional.empty();
 
   @Option(
       names = "--repair",
       description =
-          "Check every file by its hash, and delete what is damaged. Also deletes all build"
-              + " environments, which have no hash; asaman creates them again.")
+          "Check every file's hash, and delete damaged files. Also delete all build"
+              + " environments, which have no hash and are recreated when needed.")
   boolean repair;
 
   @Option(
       names = {"--cache-dir", "--store"},
       paramLabel = "DIR",
-      description =
-          "Use this cache (default: asaman in your system's folder for caches, such as ~/.cache).")
+      description = "The cache directory (default: your system's, such as ~/.cache/asaman).")
   Optional<Path> cacheDirectory = Optional.empty();
 
   @Override
   public Integer call() {
     throwUsageIf(
         maxUnusedDays.filter(days -> days < 0).isPresent(),
-        "--unused " + maxUnusedDays.orElse(0) + " is not a number of days",
-        Hint.of("use 0 or more"));
+        "`--unused` must be 0 or more days, but is " + maxUnusedDays.orElse(0));
     Path root =
         cacheDirectory.orElseGet(() ->
             CommonCommandOptions.defaultCacheDirectory(
                 console.environment(), OperatingSystem.current()));
     if (!Files.exists(root)) {
-      console.printLine(root + " is not there yet");
+      console.printLine(root + " does not exist, so the cache is empty");
       return ExitCode.OK;
     }
     try (DiskCacheStore store = DiskCacheStore.open(root)) {
@@ -104,7 +103,10 @@ public final class CacheCommand extends ProgramCommand {
       return ExitCode.OK;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          root, "the cache cannot be read or written", e, Hint.of("correct its permissions"));
+          root,
+          "failed to read or write the cache",
+          e,
+          Hint.of("check the directory's permissions"));
     }
   }
 
@@ -118,14 +120,16 @@ public final class CacheCommand extends ProgramCommand {
           repairResult.corruptFiles() == 0
               ? "no file is damaged"
               : "removed "
-                  + repairResult.corruptFiles()
-                  + " damaged files; asaman gets them again");
+                  + ProblemFormatter.pluralize(repairResult.corruptFiles(), "damaged file")
+                  + ", which asaman will download or build again");
       if (repairResult.foldersInUse() > 0) {
         console.warning(
             Message.of(
-                "not checked, as other commands use them: "
-                    + repairResult.foldersInUse()
-                    + " build environments or root file systems; repeat this when no asaman runs"));
+                    "skipped "
+                        + repairResult.foldersInUse()
+                        + " of the cached build environments and root file systems")
+                .withCause("other asaman commands are using them")
+                .withHints(Hint.of("run this command again when they have finished")));
       }
     }
     if (maxSizeBytes.isPresent() || maxUnusedDays.isPresent()) {
@@ -139,7 +143,7 @@ public final class CacheCommand extends ProgramCommand {
         root
             + " takes "
             + formatSize(totalBytes)
-            + ", and may take "
+            + ", and its limit is "
             + formatSize(cleaner.readSizeLimit()));
     sizes.forEach((section, size) -> {
       if (size.count() > 0) {

@@ -36,13 +36,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "canonicalize",
     customSynopsis = "asaman canonicalize ARCHIVE... [-o DIR] [--check]",
-    header = "Rewrite wheels and source distributions so that equal content has equal bytes.",
+    header = "Normalize wheels and source distributions.",
     description =
-        "The content of files stays as it is. Order, times, modes, owners, compression and RECORD"
-            + " become those of asaman's own wheels. Lists every change.",
+        "Rewrites archives so that the same content produces the same bytes. File order,"
+            + " timestamps, permissions, owners, compression and RECORD are set as in asaman's"
+            + " own wheels, and every change is listed. File contents do not change.",
     exitCodeList = {
-      "0:all is well",
-      "1:a file is not a valid wheel or sdist, or with --check not canonical"
+      "0:success",
+      "1:a file is not a valid wheel or sdist, or `--check` found one that would change"
     })
 public final class CanonicaliseCommand extends ProgramCommand {
   @Parameters(
@@ -54,10 +55,10 @@ public final class CanonicaliseCommand extends ProgramCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Write here instead of replacing each file.")
+      description = "Write to this directory instead of in place.")
   Optional<Path> outputDirectory = Optional.empty();
 
-  @Option(names = "--check", description = "Write nothing, and show which files are canonical.")
+  @Option(names = "--check", description = "Write nothing, and fail if a file would change.")
   boolean checkOnly;
 
   @Option(
@@ -65,7 +66,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
       paramLabel = "TIME",
       converter = SourceDateEpochConverter.class,
       description =
-          "Set the time of all files: seconds, or an ISO date (default: $SOURCE_DATE_EPOCH or "
+          "The timestamp for all files, as Unix seconds or an ISO date (default:"
+              + " $SOURCE_DATE_EPOCH or "
               + BuildSettings.DEFAULT_EPOCH
               + ").")
   Optional<Long> sourceDateEpoch = Optional.empty();
@@ -82,14 +84,14 @@ public final class CanonicaliseCommand extends ProgramCommand {
   public Integer call() {
     throwUsageIf(
         checkOnly && outputDirectory.isPresent(),
-        "--check writes nothing",
-        Hint.of("leave -o out"));
+        "`--check` and `--output` cannot be combined",
+        Hint.of("remove `--output`, as `--check` writes nothing"));
     Set<String> seenFileNames = new HashSet<>();
     for (Path file : files) {
       throwUsageIf(
           outputDirectory.isPresent() && !seenFileNames.add(String.valueOf(file.getFileName())),
-          "two files are named " + file.getFileName(),
-          Hint.of("write them into different folders"));
+          "cannot write two files with the same name to one directory: " + file.getFileName(),
+          Hint.of("run the command once for each, with different `--output` directories"));
     }
     long epochSeconds = sourceDateEpoch.orElseGet(this::readEpochFromEnvironment);
     int exitCode = ExitCode.OK;
@@ -115,7 +117,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
     throwUsageIf(
         !text.matches("[0-9]{1,10}"),
         "SOURCE_DATE_EPOCH '" + text + "' is not a number of seconds",
-        Hint.of("unset it or pass --source-date-epoch"));
+        Hint.of("unset the environment variable, or pass `--source-date-epoch`"));
     return Long.parseLong(text);
   }
 
@@ -124,11 +126,16 @@ public final class CanonicaliseCommand extends ProgramCommand {
   private boolean canonicalise(Path file, long epochSeconds) {
     boolean inPlace = outputDirectory.isEmpty() && !checkOnly;
     if (!Files.isRegularFile(file)) {
-      throw AsamanException.badFile(file, "is not a file", Hint.of("name a wheel or an sdist"));
+      throw AsamanException.badFile(
+          file,
+          "the path does not exist or is not a file",
+          Hint.of("pass the path of a wheel or source distribution"));
     }
     if (inPlace && Files.isSymbolicLink(file)) {
       throw AsamanException.badFile(
-          file, "is a link", Hint.of("name the file itself, or another folder with -o"));
+          file,
+          "cannot rewrite a symbolic link in place",
+          Hint.of("pass the link's target, or an output directory with `--output`"));
     }
     try {
       Path workDirectory = Files.createTempDirectory("asaman-");
@@ -190,7 +197,9 @@ public final class CanonicaliseCommand extends ProgramCommand {
     }
     if (!file.toString().endsWith(".whl")) {
       throw AsamanException.badFile(
-          file, "is neither a wheel nor an sdist", Hint.of("name a .whl or .tar.gz file"));
+          file,
+          "the file is neither a wheel nor a source distribution",
+          Hint.of("pass a .whl or .tar.gz file"));
     }
     try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
       CanonicalWheel canonicalWheel = CanonicalWheel.write(wheel, workDirectory, epochSeconds);
@@ -238,11 +247,17 @@ public final class CanonicaliseCommand extends ProgramCommand {
       AtomicFile.replace(target, out -> Files.copy(canonicalFile, out));
     } catch (IOException e) {
       throw AsamanException.badFile(
-          target, "cannot be written", e, Hint.of("name another folder with -o"));
+          target,
+          "failed to write the file",
+          e,
+          Hint.of("pass a writable directory with `--output`"));
     }
     Path recordFile = Path.of(originalFile + BuildRecord.SUFFIX);
     if (Files.exists(recordFile)) {
-      console.warning(Message.of(recordFile + " describes the wheel as it was before"));
+      console.warning(
+          Message.of("the build record " + recordFile + " is out of date")
+              .withCause("it describes the wheel before it was rewritten")
+              .withHints(Hint.of("delete the record, or rebuild the wheel to get a new one")));
     }
   }
 }

@@ -27,6 +27,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -43,7 +44,7 @@ public final class CommonCommandOptions {
       converter = SourceDateEpochConverter.class,
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Set SOURCE_DATE_EPOCH: seconds, or an ISO date (default: "
+          "Set SOURCE_DATE_EPOCH for builds, as Unix seconds or an ISO date (default: "
               + BuildSettings.DEFAULT_EPOCH
               + ").")
   long sourceDateEpoch = BuildSettings.DEFAULT_EPOCH;
@@ -52,42 +53,43 @@ public final class CommonCommandOptions {
       names = "--no-hash",
       order = CommandHelpFormatter.INDEX_SECTION,
       description =
-          "Accept lines without a hash or an exact version. The index then decides what you build.")
+          "Allow requirements without a hash or an exact version. This trusts whatever the"
+              + " index serves.")
   boolean noHash;
 
   @Option(
       names = {"-i", "--index-url"},
       paramLabel = "URL",
       order = CommandHelpFormatter.INDEX_SECTION,
-      description = "Use this index (default: those that your installer is configured to use).")
+      description = "The URL of the package index (default: from your installer's configuration).")
   Optional<String> indexUrl = Optional.empty();
 
   @Option(
       names = "--extra-index-url",
       paramLabel = "URL",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Look in this index too.")
+      description = "The URL of an additional package index.")
   List<String> extraIndexUrls = List.of();
 
   @Option(
       names = "--with-index",
       paramLabel = "URL",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Use another index for build tools.")
+      description = "Use a different index for build dependencies.")
   Optional<String> buildToolIndexUrl = Optional.empty();
 
   @Option(
       names = "--trusted-host",
       paramLabel = "HOST",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Do not check the certificate of this index host.")
+      description = "Skip TLS certificate checks for this index host.")
   List<String> trustedHosts = List.of();
 
   @Option(
       names = {"-j", "--jobs"},
       paramLabel = "N",
       order = CommandHelpFormatter.GENERAL_SECTION,
-      description = "Run up to N builds at once (default: the number of processors).")
+      description = "Run up to N builds at once (default: CPU count).")
   int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(
@@ -95,7 +97,8 @@ public final class CommonCommandOptions {
       paramLabel = "PYTHON",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Build for this Python: a version such as 3.12, or a path (default: those of a hermetic lock, or python3). Repeat it for several.")
+          "The Python to build for: a version such as 3.12, or a path (default: the"
+              + " versions locked from conda-forge, or python3). May be repeated.")
   List<String> pythons = List.of();
 
   @Option(
@@ -104,7 +107,8 @@ public final class CommonCommandOptions {
       converter = AsOfDateOptionConverter.class,
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Use build tools released before this date (default: the day each package was uploaded).")
+          "Only use build dependencies released before this date (default: the day each"
+              + " package was uploaded).")
   Optional<ExcludeNewerCutoff> excludeNewer = Optional.empty();
 
   @Option(
@@ -112,7 +116,8 @@ public final class CommonCommandOptions {
       paramLabel = "FORM",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "Choose the sandbox: ${COMPLETION-CANDIDATES}; none gives no protection (default: auto).")
+          "The sandbox for builds: ${COMPLETION-CANDIDATES} (default: auto). With none,"
+              + " builds have full access to your machine.")
   SandboxKind sandbox = SandboxKind.AUTO;
 
   @Option(
@@ -120,7 +125,8 @@ public final class CommonCommandOptions {
       paramLabel = "IMAGE",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Build inside a container image or another root file system: a folder, a tar or oci://HOST/NAME@sha256:...")
+          "Build inside a container image or root file system: oci://HOST/NAME@sha256:HASH,"
+              + " a directory or a tar file.")
   Optional<String> rootfs = Optional.empty();
 
   @Option(
@@ -128,35 +134,34 @@ public final class CommonCommandOptions {
       paramLabel = "SECONDS",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Stop a build that takes longer (default: after an hour without output, or 12 hours).")
+          "The time limit for each build (default: 12 hours, or one hour without output).")
   Optional<Long> timeoutSeconds = Optional.empty();
 
   @Option(
       names = "--find-links",
       paramLabel = "DIR",
       order = CommandHelpFormatter.INDEX_SECTION,
-      description = "Look here first: a folder, or a page with links to archives.")
+      description = "Look for packages in this directory or HTML page first.")
   List<String> findLinks = List.of();
 
   @Option(
       names = "--no-index",
       order = CommandHelpFormatter.INDEX_SECTION,
-      description = "Use no index, only --find-links.")
+      description = "Ignore all indexes, and only use `--find-links`.")
   boolean noIndex;
 
   @Option(
       names = "--toolchain-mirror",
       paramLabel = "URL",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Get toolchains from this mirror of conda-forge: an address or a folder.")
+      description = "Download compilers from this conda-forge mirror, a URL or a directory.")
   Optional<String> toolchainMirror = Optional.empty();
 
   @Option(
       names = {"--cache-dir", "--store"},
       paramLabel = "DIR",
       order = CommandHelpFormatter.GENERAL_SECTION,
-      description =
-          "Keep downloads and results here (default: asaman in your system's folder for caches, such as ~/.cache).")
+      description = "The cache directory (default: your system's, such as ~/.cache/asaman).")
   Optional<Path> cacheDirectory = Optional.empty();
 
   @Option(
@@ -180,21 +185,22 @@ public final class CommonCommandOptions {
 
     throwUsageIf(
         rootfs.isPresent() && system != OperatingSystem.LINUX,
-        "builds run in a root on Linux only",
-        Hint.of("leave --root out on " + system));
-    throwUsageIf(jobs < 1, "--jobs " + jobs + " is too few", Hint.of("use 1 or more"));
+        "`--root` is only supported on Linux, not on " + system,
+        Hint.of("remove `--root`"));
+    throwUsageIf(jobs < 1, "`--jobs` must be at least 1, but is " + jobs);
     long seconds = timeoutSeconds.orElse(1L);
-    throwUsageIf(
-        seconds < 1, "--timeout " + seconds + " is too short", Hint.of("use 1 second or more"));
+    throwUsageIf(seconds < 1, "`--timeout` must be at least 1 second, but is " + seconds);
     throwUsageIf(
         seconds > MAX_TIMEOUT_SECONDS,
-        "--timeout " + seconds + " is too long",
-        Hint.of("use " + MAX_TIMEOUT_SECONDS + " or less"));
+        "`--timeout` must be at most " + MAX_TIMEOUT_SECONDS + " seconds, but is " + seconds);
     throwUsageIf(
         rootfs.isPresent() && sandbox == SandboxKind.NONE,
-        "--root and --sandbox none cannot be combined",
-        Hint.of("use one"));
-    throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", Hint.of("use one"));
+        "`--root` and `--sandbox none` cannot be combined",
+        Hint.of("remove one of them"));
+    throwUsageIf(
+        verbose && quiet,
+        "`--verbose` and `--quiet` cannot be combined",
+        Hint.of("remove one of them"));
   }
 
   /// Runs `parser`, and rethrows an `IllegalArgumentException` as a picocli conversion error.
@@ -209,7 +215,9 @@ public final class CommonCommandOptions {
 
   static ProjectName parseProjectName(String name) {
     return ExceptionTranslator.parseArgument(
-        () -> ProjectName.of(name), "", Hint.of("name one project"));
+        () -> ProjectName.of(name),
+        "",
+        Hint.of("pass one package name without a version, such as setuptools"));
   }
 
   static Set<ProjectName> parseProjectNames(List<String> names) {
@@ -242,8 +250,10 @@ public final class CommonCommandOptions {
         .map(directory -> directory.resolve("asaman"))
         .orElseThrow(() ->
             AsamanException.usage(
-                "neither " + variable + " nor HOME says where to remember things",
-                Hint.of("name a folder with " + option)));
+                Message.of("cannot determine the default directory for `" + option + "`")
+                    .withCause("neither " + variable + " nor HOME is set to a usable path")
+                    .withHints(
+                        Hint.of("set one of them, or pass a directory with `" + option + "`"))));
   }
 
   /// Creates a build request whose only inputs are the given requirements files.

@@ -24,7 +24,8 @@ final class CompilerPinningOptions {
       names = "--hermetic",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
+          "Use Python, compilers and libraries from conda-forge, so that every x86-64 Linux"
+              + " machine builds the same wheels.")
   boolean hermetic;
 
   @Option(
@@ -32,7 +33,8 @@ final class CompilerPinningOptions {
       paramLabel = "NAME",
       converter = PlatformConverter.class,
       order = CommandHelpFormatter.BUILD_SECTION,
-      description = "Build hermetic wheels for linux-x86_64 or linux-aarch64. May be repeated.")
+      description =
+          "Build for linux-x86_64 or linux-aarch64. Implies `--hermetic`. May be repeated.")
   List<LinuxTargetPlatform> platforms = List.of();
 
   static final class PlatformConverter implements ITypeConverter<LinuxTargetPlatform> {
@@ -47,7 +49,8 @@ final class CompilerPinningOptions {
     public ToolchainSpec convert(String text) {
       ToolchainSpec spec = CommonCommandOptions.parseOptionValue(() -> ToolchainSpec.parse(text));
       if (spec.isHermetic()) {
-        throw new TypeConversionException("to pin Python, use --hermetic with --python");
+        throw new TypeConversionException(
+            "Python is selected by `--hermetic` with `--python`, not by `--toolchain`");
       }
       return spec;
     }

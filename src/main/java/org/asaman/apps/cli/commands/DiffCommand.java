@@ -11,6 +11,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
 import org.asaman.proof.compare.diff.ArchiveSimilarityLevel;
@@ -27,16 +28,17 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman diff A B [--json FILE] [--html FILE]",
     header = "Show how two wheels or source distributions differ.",
     description =
-        "The result is identical, same files, metadata-only or different. If both wheels have their"
-            + " build records beside them, shows first which inputs differ.",
-    exitCodeList = {"0:identical", "1:not identical"})
+        "The result is `identical`, `same files`, `metadata-only` or `different`. If"
+            + " asaman's build records are next to both wheels, differences between their build"
+            + " inputs are shown first.",
+    exitCodeList = {"0:the files are identical", "1:the files differ"})
 public final class DiffCommand extends ProgramCommand {
   private static final int MAX_PRINTED_DIFFERENCES = 200;
 
   @Parameters(index = "0", paramLabel = "A", description = "A wheel or a source distribution.")
   Path leftArchive = Path.of("");
 
-  @Parameters(index = "1", paramLabel = "B", description = "The one to compare it with.")
+  @Parameters(index = "1", paramLabel = "B", description = "The file to compare it with.")
   Path rightArchive = Path.of("");
 
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -95,7 +97,8 @@ public final class DiffCommand extends ProgramCommand {
     int omittedCount = comparison.differences().size() - MAX_PRINTED_DIFFERENCES;
     if (omittedCount > 0) {
       console.printLine("");
-      console.printLine("and " + omittedCount + " more; --json FILE has them");
+      console.printLine("and " + omittedCount + " more");
+      console.resultHint(Hint.of("to list all differences, pass `--json` with a file name"));
     }
   }
 

@@ -25,6 +25,8 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
@@ -45,18 +47,22 @@ import picocli.CommandLine.Option;
 @Command(
     name = "evidence",
     customSynopsis = "asaman evidence [TARGET...] -o FILE.zip [OPTIONS]",
-    header = "Pack everything that proves where your wheels come from into one file.",
+    header = "Export proof of your wheels' origin for an audit.",
     description =
-        "Verifies the wheels like asaman verify. The archive holds a bill of materials (CycloneDX)"
-            + " with build tools and licences, the results, how each wheel was built, and the source"
-            + " distributions. Nobody needs asaman to check it.",
-    exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
+        "Verifies the wheels like `asaman verify`, and writes one zip file. It contains a"
+            + " CycloneDX SBOM with build dependencies and licenses, the results, how each"
+            + " wheel was built, and the source distributions. It can be checked without"
+            + " asaman.",
+    exitCodeList = {
+      "0:every wheel passed (see `--require`)",
+      "1:at least one wheel failed verification"
+    },
     footer = "asaman evidence uv.lock --sign key.pem -o evidence.zip")
 public final class EvidenceCommand extends VerifyCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Write the archive here (default: ${DEFAULT-VALUE}).")
+      description = "The output file (default: ${DEFAULT-VALUE}).")
   private Path archiveFile = Path.of("evidence.zip");
 
   public EvidenceCommand() {
@@ -123,9 +129,11 @@ public final class EvidenceCommand extends VerifyCommand {
             .toList();
     archive.write(archiveFile, summaryLines, BuildSettings.DEFAULT_EPOCH);
     if (!downloader.failedDownloads().isEmpty()) {
-      console.status(
-          "not in the archive, because they could not be downloaded: "
-              + downloader.failedDownloads());
+      console.warning(
+          Message.of("these files failed to download, and are missing from " + archiveFile)
+              .withDetails(List.copyOf(downloader.failedDownloads()))
+              .withHints(
+                  Hint.of("check that your index is reachable and has them, and try again")));
     }
     console.status("wrote " + archiveFile);
   }

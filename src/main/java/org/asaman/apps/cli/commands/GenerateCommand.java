@@ -38,15 +38,17 @@ import picocli.CommandLine.Spec;
     name = "asaman-generate",
     customSynopsis = {
       "asaman-generate [OPTIONS] [REQUIREMENT]",
-      "       asaman-generate --check [OPTIONS] [REQUIREMENT...]"
+      "asaman-generate --check [OPTIONS] [REQUIREMENT...]"
     },
     header = "Write a requirements file with the hashes of the wheels that you built.",
-    description =
-        "pip then installs exactly these wheels and nothing else: pip install --no-index"
-            + " --find-links wheels --require-hashes -r verified-requirements.txt",
+    description = "With this file, pip installs exactly these wheels and nothing else.",
+    footer = {
+      "asaman-generate requirements.txt",
+      "pip install --no-index -f wheels --require-hashes -r verified-requirements.txt"
+    },
     exitCodeList = {
-      "0:the file is written, or with --check up to date",
-      "1:a wheel is missing or refused, or the file is out of date"
+      "0:the file was written, or passed `--check`",
+      "1:a wheel is missing or was rejected, or the file is out of date"
     })
 public final class GenerateCommand extends ProgramCommand {
   private static final String PROGRAM_NAME = "asaman-generate";
@@ -60,57 +62,58 @@ public final class GenerateCommand extends ProgramCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Write this file (default: verified-NAME beside the requirements file).")
+      description = "The output file (default: verified-NAME next to the requirements file).")
   private Optional<Path> outputFile = Optional.empty();
 
   @Option(
       names = {"-w", "--wheels"},
       paramLabel = "DIR",
-      description = "Look for the wheels here (default: the setting output, or ./wheels).")
+      description = "The directory of the wheels (default: the `output` setting, or ./wheels).")
   private Optional<Path> wheelDirectory = Optional.empty();
 
   @Option(
       names = {"-s", "--skip"},
       paramLabel = "NAME",
-      description = "Leave out a project. May be repeated.")
+      description = "Exclude this package. May be repeated.")
   private List<String> skippedPackages = List.of();
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description =
-          "Write a requirements file, or with pylock a pylock.toml (default: requirements).")
+      description = "The output format: requirements (the default), or pylock for a pylock.toml.")
   private OutputFormat format = OutputFormat.REQUIREMENTS;
 
   @Option(
       names = "--python",
       paramLabel = "PYTHON",
       description =
-          "Evaluate markers for this Python: a version such as 3.12, or a path (default: that of a hermetic lock, or python3).")
+          "Evaluate markers for this Python: a version such as 3.12, or a path (default:"
+              + " the Python locked from conda-forge, or python3).")
   private Optional<String> python = Optional.empty();
 
   @Option(
       names = CHECK_OPTION,
       description =
-          "Write nothing, and fail if the existing file is out of date. Without wheels this checks"
-              + " all but the hashes.")
+          "Write nothing, and fail if the existing file is out of date. Without wheels,"
+              + " hashes are not checked.")
   private boolean checkOnly;
 
   @Option(
       names = "--quorum",
       paramLabel = "N",
       description =
-          "Fail unless N builders that your project trusts signed the same wheels (see"
-              + " [tool.asaman.trust]).")
+          "Fail unless N of the builders listed in `[tool.asaman.trust]` signed the same"
+              + " wheels.")
   private Optional<Integer> quorum = Optional.empty();
 
   @Parameters(
       paramLabel = "REQUIREMENT",
       description =
-          "The lock or requirements file that was built (default: the one in this folder); with --check there may be several.")
+          "The lock or requirements file that was built (default: found in the current"
+              + " directory). With `--check`, you can pass several.")
   private List<Path> requirementsFiles = List.of();
 
-  @Option(names = "--no-dev", description = "Leave out the group dev.")
+  @Option(names = "--no-dev", description = "Exclude the `dev` dependency group.")
   private boolean noDev;
 
   @Mixin private GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
@@ -126,8 +129,8 @@ public final class GenerateCommand extends ProgramCommand {
     }
     throwUsageIf(
         requirementsFiles.size() > 1,
-        "asaman-generate takes one requirements file, except with --check",
-        Hint.of("name one of them"));
+        "`asaman-generate` accepts only one requirements file, except with `--check`",
+        Hint.of("run the command once for each file"));
     printSummary(
         createWriter()
             .write(
@@ -143,8 +146,8 @@ public final class GenerateCommand extends ProgramCommand {
     List<Path> inputs = requirementsFiles.stream().map(OutputFormat::inputOf).distinct().toList();
     throwUsageIf(
         inputs.size() > 1 && outputFile.isPresent(),
-        "-o names one file, and several are checked",
-        Hint.of("leave it out"));
+        "`--output` cannot be used when checking several files",
+        Hint.of("remove `--output`, or check one file at a time"));
     Path defaultWheelDirectory =
         UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // Only the requirements format can be checked without wheels: a pylock.toml refers to wheels by
@@ -155,13 +158,12 @@ public final class GenerateCommand extends ProgramCommand {
             && Files.notExists(defaultWheelDirectory);
     throwUsageIf(
         skipHashCheck && quorum.isPresent(),
-        "--quorum needs the wheels, and there are none in " + defaultWheelDirectory,
-        Hint.of("name their folder with -w"));
+        "`--quorum` requires the wheels, but there are none in " + defaultWheelDirectory,
+        Hint.of("build the wheels first, or pass their directory with `--wheels`"));
     if (skipHashCheck) {
       listener.warn(
-          "hashes are not checked: there are no wheels in "
-              + defaultWheelDirectory
-              + "; build them with asaman, or name their folder with -w");
+          "hashes are not checked: there are no wheels in " + defaultWheelDirectory,
+          Hint.of("build the wheels first, or pass their directory with `--wheels`"));
     }
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {

@@ -19,13 +19,13 @@ final class GroupAndExtraOptions {
   @Option(
       names = "--group",
       paramLabel = "NAME",
-      description = "Also take this dependency group of the lock file.")
+      description = "Include this dependency group. May be repeated.")
   List<String> groups = List.of();
 
   @Option(
       names = "--extra",
       paramLabel = "NAME",
-      description = "Also take this extra of the locked project.")
+      description = "Include this extra. May be repeated.")
   List<String> extras = List.of();
 
   @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
@@ -38,8 +38,8 @@ final class GroupAndExtraOptions {
             installed, valuesAfterLastClear(groups), valuesAfterLastClear(extras));
     throwUsageIf(
         dependencyFiles.isEmpty() && selection.hasNamedGroupsOrExtras(),
-        "--group and --extra are for lock files, and none is named",
-        Hint.of("name one"));
+        "`--group` and `--extra` require a lock file",
+        Hint.of("pass a lock file such as uv.lock, or remove these options"));
     return selection;
   }
 

@@ -25,13 +25,13 @@ import picocli.CommandLine.Parameters;
 /// key file.
 @Command(
     name = "key",
-    customSynopsis = {"asaman key new FILE", "       asaman key show FILE"},
-    header = "Make a key to sign results with, or show its public half.",
+    customSynopsis = {"asaman key new FILE", "asaman key show FILE"},
+    header = "Create a signing key, or show its public key.",
     description =
-        "asaman encrypts the key with a passphrase, which it asks for or takes from"
-            + " ASAMAN_KEY_PASSPHRASE. Keys of openssl and ssh-keygen work too (ECDSA P-256 and"
-            + " Ed25519).",
-    exitCodeList = "0:the key was made or shown",
+        "The private key is encrypted with a passphrase, which asaman prompts for or"
+            + " reads from ASAMAN_KEY_PASSPHRASE. ECDSA P-256 and Ed25519 keys from openssl or"
+            + " ssh-keygen work too.",
+    exitCodeList = "0:the key was created or shown",
     footer = {"asaman key new builder.pem", "asaman verify --sign builder.pem"})
 public final class KeyCommand extends ProgramCommand {
   private static final String PASSPHRASE_VARIABLE = "ASAMAN_KEY_PASSPHRASE";
@@ -47,13 +47,16 @@ public final class KeyCommand extends ProgramCommand {
     }
   }
 
-  @Parameters(index = "0", paramLabel = "ACTION", description = "new or show.")
+  @Parameters(
+      index = "0",
+      paramLabel = "ACTION",
+      description = "new (create a key) or show (print its public key).")
   private Action action = Action.SHOW;
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "The file of the key.")
+  @Parameters(index = "1", paramLabel = "FILE", description = "The path of the key file.")
   private Path keyFile = Path.of("");
 
-  @Option(names = "--pem", description = "Show the public half as openssl and cosign read it.")
+  @Option(names = "--pem", description = "Print the public key as PEM, for openssl and cosign.")
   private boolean printAsPem;
 
   @Override
@@ -71,10 +74,14 @@ public final class KeyCommand extends ProgramCommand {
   }
 
   private VerifyingKey generateKeyFile() {
-    throwUsageIf(Files.exists(keyFile), keyFile + " is there already", Hint.of("name a new file"));
+    throwUsageIf(
+        Files.exists(keyFile),
+        keyFile + " already exists",
+        Hint.of("pass a different file name for the new key"));
     SigningKey key = SigningKey.generate();
     writePrivateKey(keyFile, key, readNewPassphrase());
-    console.status("wrote " + keyFile + "; keep it secret. Others need only this line:");
+    console.status("wrote the private key to " + keyFile);
+    console.hint(Hint.of("keep that file secret, and share only the public key below"));
     return key.verifyingKey();
   }
 
@@ -85,15 +92,24 @@ public final class KeyCommand extends ProgramCommand {
     try {
       FilePermissions.createPrivateFile(keyFile);
     } catch (FileAlreadyExistsException _) {
-      throw AsamanException.usage(keyFile + " is there already", Hint.of("name a new file"));
+      throw AsamanException.usage(
+          keyFile + " already exists", Hint.of("pass a different file name for the new key"));
     } catch (IOException e) {
-      throw AsamanException.badFile(keyFile, "cannot be written", e, Hint.of("name another file"));
+      throw AsamanException.badFile(
+          keyFile,
+          "failed to write the file",
+          e,
+          Hint.of("check that its directory exists and is writable"));
     }
     try {
       Files.write(keyFile, pemBytes);
     } catch (IOException e) {
       boolean _ = keyFile.toFile().delete();
-      throw AsamanException.badFile(keyFile, "cannot be written", e, Hint.of("name another file"));
+      throw AsamanException.badFile(
+          keyFile,
+          "failed to write the file",
+          e,
+          Hint.of("check that its directory exists and is writable"));
     }
   }
 
@@ -104,9 +120,9 @@ public final class KeyCommand extends ProgramCommand {
     }
     char[] passphrase = promptForPassphrase("Passphrase for " + keyFile + " (empty for none): ");
     throwUsageIf(
-        !Arrays.equals(passphrase, promptForPassphrase("The same again: ")),
+        !Arrays.equals(passphrase, promptForPassphrase("Repeat the passphrase: ")),
         "the two passphrases differ",
-        Hint.of("run it again"));
+        Hint.of("run the command again, and type the same passphrase twice"));
     return passphrase;
   }
 
@@ -125,7 +141,7 @@ public final class KeyCommand extends ProgramCommand {
         .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", prompt)))
         .orElseThrow(() ->
             AsamanException.usage(
-                "there is no terminal to ask for the passphrase of the key",
-                Hint.of("set " + PASSPHRASE_VARIABLE)));
+                "cannot prompt for the key's passphrase, as there is no terminal",
+                Hint.of("set the environment variable " + PASSPHRASE_VARIABLE)));
   }
 }

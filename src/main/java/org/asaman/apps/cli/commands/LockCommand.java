@@ -36,13 +36,17 @@ import picocli.CommandLine.Option;
 /// project in a `.build.toml` file.
 @Command(
     name = "lock",
-    customSynopsis = "asaman lock [FILE | FOLDER] [OPTIONS]",
-    header = "Pin the build tools of your project, or of all packages in a requirements file.",
+    customSynopsis = "asaman lock [FILE | DIR] [OPTIONS]",
+    header = "Lock the build dependencies of your packages.",
     description =
-        "Writes NAME.build.toml beside the requirements file: source distributions, build backends,"
-            + " build tools and crates. Keeps what an earlier lock file has and did not change."
-            + " For a project folder, writes pyproject.build.toml.",
-    exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
+        "Writes the build lock, NAME.build.toml, next to your lock or requirements file."
+            + " It lists the exact source distributions, build backends, build dependencies and"
+            + " Rust crates. Existing entries are kept if they still apply. For a project"
+            + " directory, the build lock is pyproject.build.toml.",
+    exitCodeList = {
+      "0:the build lock was written, or is up to date",
+      "1:a package could not be locked"
+    })
 public final class LockCommand extends ProgramCommand {
 
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
@@ -51,23 +55,24 @@ public final class LockCommand extends ProgramCommand {
       names = "--build-deps",
       paramLabel = "FROM",
       description =
-          "binary: pin the wheels of build tools. source: pin how to build them, too. Default: as in"
-              + " the lock file, else binary.")
+          "How to lock build dependencies. binary: as wheels. source: to be built from"
+              + " source. Default: as in the existing build lock, or binary.")
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Option(
       names = "--seed",
       paramLabel = "NAME",
       description =
-          "Start with the published wheel of this build tool. Needed if tools require each other to be"
-              + " built. May be repeated.")
+          "Bootstrap from the published wheel of this build dependency, to break a cycle of"
+              + " build dependencies. May be repeated.")
   List<String> bootstrapTools = List.of();
 
   @Option(
       names = "--allow-binary",
       paramLabel = "NAME",
       description =
-          "Take the wheel of this build tool, and build the others from source. May be repeated.")
+          "Use the published wheel of this build dependency, and build the others from"
+              + " source. May be repeated.")
   List<String> allowedBinaryTools = List.of();
 
   @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
@@ -77,13 +82,13 @@ public final class LockCommand extends ProgramCommand {
       paramLabel = "FORMAT",
       arity = "0..1",
       fallbackValue = "text",
-      description = "Print the lock file as a graph: text, json or dot.")
+      description = "Print the build lock as a graph: text, json or dot.")
   Optional<DependencyGraphFormat> graphFormat = Optional.empty();
 
   @Option(
       names = "--why",
       paramLabel = "NAME",
-      description = "Print which packages need a build tool, as the lock file has it.")
+      description = "Show which locked packages need this build dependency.")
   Optional<String> toolToExplain = Optional.empty();
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
@@ -161,9 +166,13 @@ public final class LockCommand extends ProgramCommand {
       if (!droppedOptions.isEmpty() && !request.packages().isSynced()) {
         console.warning(
             Message.of(
-                "the lock no longer has "
-                    + String.join(" ", droppedOptions)
-                    + "; repeat such options, or use asaman sync, which keeps them"));
+                    "the build lock "
+                        + lockFile
+                        + " no longer includes `"
+                        + String.join(" ", droppedOptions)
+                        + "`")
+                .withCause("`asaman lock` does not remember these options from earlier runs")
+                .withHints(Hint.of("pass them again, or use `asaman sync`, which saves them")));
       }
       printSummary(
           lockResult.lock(), lockFile + (lockResult.fileChanged() ? ": " : ": did not change: "));
@@ -219,7 +228,9 @@ public final class LockCommand extends ProgramCommand {
                             .orElse(LinuxTargetPlatform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    lockFile, "not found", Hint.of("make it with asaman lock " + inputPath)));
+                    lockFile,
+                    "the build lock does not exist",
+                    Hint.command("to create it, run", "asaman", "lock", inputPath)));
     graphFormat.ifPresent(format -> console.printLines(format.render(lock)));
     toolToExplain.ifPresent(name ->
         console.printLines(

@@ -40,6 +40,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -203,7 +204,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         Thread.sleep(POLL_INTERVAL_MILLIS);
       }
       throw AsamanException.usage(
-          "the server stopped listening", Hint.of("see how many files it may open"));
+          "the server stopped listening",
+          Hint.of("check the limit on open files with `ulimit -n`, and restart the server"));
     }
   }
 
@@ -249,8 +251,10 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     }
     database.findPending(Integer.MAX_VALUE).stream()
         .filter(wheel -> hashes.contains(wheel.sha256()))
-        .forEach(
-            wheel -> listener.warn(wheel.filename() + " is tried again later: " + wheel.summary()));
+        .forEach(wheel ->
+            listener.warn(
+                Message.of("failed to verify " + wheel.filename() + ", will retry later")
+                    .withCause(wheel.summary())));
     List<WheelVerificationResult> results =
         hashes.stream()
             .flatMap(hash -> database.findReportJson(hash).stream())
@@ -311,11 +315,11 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     if (line.target() instanceof RequirementTarget.Unbuildable unbuildableTarget) {
       listener.warn(
           unbuildableTarget instanceof RequirementTarget.Invalid invalidTarget
-              ? ProblemFormatter.oneLine(invalidTarget.problem())
-              : line.origin()
-                  + ": "
-                  + unbuildableTarget
-                  + " does not come from an index, and is not served");
+              ? ProblemFormatter.message(invalidTarget.problem())
+              : Message.of(
+                      unbuildableTarget + " does not come from an index, and is not served",
+                      Hint.of("install it separately, or upload it to your index"))
+                  .at(line.origin()));
     }
     if (!(line.target() instanceof RequirementTarget.Named(Requirement requirement))
         || requirement.url().isPresent()) {
@@ -328,14 +332,14 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
               .orElseGet(() -> server.enqueue(requirement, STARTUP_QUEUE_PRIORITY));
       if (queuedHashes.isEmpty()) {
         listener.warn(
-            line.origin()
-                + ": "
-                + requirement
-                + " is not verified; pin a version that the index has for this Python");
+            line.origin() + ": " + requirement + " is not verified",
+            Hint.of("use `==` with a version that the index has for Python " + pythonVersion()));
       }
       return queuedHashes;
     } catch (AsamanException e) {
-      listener.warn(requirement + ": " + ProblemFormatter.oneLine(e.problem()));
+      listener.warn(
+          Message.of("failed to verify " + requirement)
+              .withCause(ProblemFormatter.message(e.problem())));
       return List.of();
     }
   }
@@ -376,8 +380,9 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
       }
       return result;
     } catch (AsamanException e) {
-      String reason = ProblemFormatter.oneLine(e.problem());
-      listener.warn(wheel.filename() + " was not verified: " + reason);
+      listener.warn(
+          Message.of(wheel.filename() + " was not verified")
+              .withCause(ProblemFormatter.message(e.problem())));
       throw e;
     }
   }
@@ -393,7 +398,11 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         .map(wheel::addHashIfMissing)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
-        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), "in the index"));
+        .orElseThrow(() ->
+            AsamanException.notFound(
+                wheel.filename(),
+                "in the index",
+                Hint.of("check whether the file was removed from the index or replaced")));
   }
 
   @Override

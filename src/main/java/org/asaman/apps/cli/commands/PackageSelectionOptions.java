@@ -23,7 +23,8 @@ final class PackageSelectionOptions {
       split = ",",
       hideParamSyntax = true,
       description =
-          "Take the published wheel of this package, checked by its hash. NAME:PLATFORM or NAME:PYTHON takes it for one platform or Python. May be repeated.")
+          "Use this package's published wheel, checked by hash, instead of building it."
+              + " Limit this with NAME:PLATFORM or NAME:PYTHON. May be repeated.")
   List<String> onlyBinary = List.of();
 
   /// The project's saved groups, extras and `only-binary` packages, if the command has already
@@ -41,7 +42,8 @@ final class PackageSelectionOptions {
     Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
     for (String text : GroupAndExtraOptions.valuesAfterLastClear(onlyBinary)) {
       onlyBinaryPackages.add(
-          ExceptionTranslator.parseArgument(() -> parseOnlyBinary(text), "--only-binary: "));
+          ExceptionTranslator.parseArgument(
+              () -> parseOnlyBinary(text), "invalid `--only-binary`: "));
     }
     if (!onlyBinary.contains(GroupAndExtraOptions.CLEAR_LIST_VALUE)) {
       onlyBinaryPackages.addAll(previousSelection.onlyBinary());

@@ -13,6 +13,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// The base class of all asaman commands. Subclasses declare their options as picocli fields and
 /// return the exit code from `call()`.
@@ -33,6 +34,12 @@ public abstract class ProgramCommand implements Callable<Integer> {
       command.remove(command.findOption(name));
     }
     return commandLine;
+  }
+
+  static void setOptionDescription(CommandSpec command, String optionName, String description) {
+    OptionSpec option = command.findOption(optionName);
+    command.remove(option);
+    command.addOption(option.toBuilder().description(description).build());
   }
 
   /// Returns the file where the search for project settings starts, such as the lock file. The

@@ -21,17 +21,19 @@ final class RemoteExecutionOptions {
 
   @Option(
       names = "--remote",
-      paramLabel = "ADDRESS",
+      paramLabel = "URL",
       order = CommandHelpFormatter.SERVER_SECTION,
       description =
-          "Build on a server of the Remote Execution API: grpc://HOST:PORT[/INSTANCE], or grpcs:// with TLS.")
+          "Build on a Remote Execution API server: grpc://HOST:PORT[/INSTANCE], or grpcs://"
+              + " for TLS.")
   List<String> serverUrls = List.of();
 
   @Option(
       names = "--remote-cache",
-      paramLabel = "ADDRESS",
+      paramLabel = "URL",
       order = CommandHelpFormatter.SERVER_SECTION,
-      description = "Build here, and share results with others over such a server.")
+      description =
+          "Build locally, and share the results through this Remote Execution API server.")
   Optional<String> cacheUrl = Optional.empty();
 
   @Option(
@@ -39,7 +41,8 @@ final class RemoteExecutionOptions {
       paramLabel = "NAME=VALUE",
       order = CommandHelpFormatter.SERVER_SECTION,
       description =
-          "Send this with every call, such as authorization=Bearer .... Set ASAMAN_REMOTE_HEADER instead to hide it from other users.")
+          "Send this header with every request, such as 'authorization=Bearer TOKEN'. To"
+              + " hide it from other users, set ASAMAN_REMOTE_HEADER instead.")
   List<String> headers = List.of();
 
   @Option(
@@ -53,21 +56,21 @@ final class RemoteExecutionOptions {
       names = "--remote-ca",
       paramLabel = "FILE",
       order = CommandHelpFormatter.SERVER_SECTION,
-      description = "Check the server's certificate against these authorities (PEM).")
+      description = "Verify the server with these CA certificates (PEM).")
   Optional<Path> caCertificatesFile = Optional.empty();
 
   @Option(
       names = "--remote-cert",
       paramLabel = "FILE",
       order = CommandHelpFormatter.SERVER_SECTION,
-      description = "Present this certificate to the server (PEM).")
+      description = "The TLS client certificate (PEM).")
   Optional<Path> clientCertificateFile = Optional.empty();
 
   @Option(
       names = "--remote-key",
       paramLabel = "FILE",
       order = CommandHelpFormatter.SERVER_SECTION,
-      description = "The private key of your certificate (PEM).")
+      description = "The private key of the client certificate (PEM).")
   Optional<Path> clientKeyFile = Optional.empty();
 
   @Option(
@@ -114,7 +117,8 @@ final class RemoteExecutionOptions {
                     .toList());
     Optional<String> jobCountText = readVariable.apply("_JOBS");
     throwUsageIf(
-        !jobCountText.orElse("0").matches("[0-9]{1,9}"), VARIABLE_PREFIX + "_JOBS is not a number");
+        !jobCountText.orElse("0").matches("[0-9]{1,9}"),
+        VARIABLE_PREFIX + "_JOBS must be a whole number, such as 16");
     return new RemoteExecutionConfig(
         "the environment",
         readVariable.apply(""),
@@ -133,7 +137,7 @@ final class RemoteExecutionOptions {
     for (String assignment : assignments) {
       int equalsIndex = assignment.indexOf('=');
       // Never print the value, which may be a secret.
-      throwUsageIf(equalsIndex < 1, settingName + " holds no NAME=VALUE");
+      throwUsageIf(equalsIndex < 1, "invalid value for `" + settingName + "`: expected NAME=VALUE");
       pairs.put(assignment.substring(0, equalsIndex), assignment.substring(equalsIndex + 1));
     }
     return pairs;

@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.evidence.CycloneDxSbomGenerator;
 import org.asaman.proof.evidence.SbomPythonPackage;
@@ -36,10 +37,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sbom",
     customSynopsis = "asaman sbom [FILE] [OPTIONS]",
-    header = "List the packages, bundled libraries and crates of your application.",
+    header = "Write a software bill of materials (SBOM).",
     description =
-        "Writes a CycloneDX 1.6 bill of materials from your locks and wheels, without a build. It covers every Python and platform of your lock, unless you name some.",
-    exitCodeList = {"0:it is written", "1:a lock is out of date, or a wheel is missing"},
+        "Lists your application's packages, bundled libraries and Rust crates as"
+            + " CycloneDX 1.6. Reads your lock files and wheels, and builds nothing. Covers"
+            + " every locked Python and platform, unless you pass `--python` or `--platform`.",
+    exitCodeList = {
+      "0:the SBOM was written",
+      "1:a lock file is out of date, or a wheel is missing"
+    },
     footer = "asaman sbom --no-dev -o sbom.cdx.json")
 public final class SbomCommand extends ProgramCommand {
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
@@ -47,10 +53,10 @@ public final class SbomCommand extends ProgramCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Write it here (default: standard output).")
+      description = "The output file (default: standard output).")
   Optional<Path> outputFile = Optional.empty();
 
-  @Option(names = "--no-dev", description = "Leave out the group dev.")
+  @Option(names = "--no-dev", description = "Exclude the `dev` dependency group.")
   boolean noDev;
 
   @Option(
@@ -63,7 +69,8 @@ public final class SbomCommand extends ProgramCommand {
   @Option(
       names = "--wheels-from",
       paramLabel = "WHEELHOUSE",
-      description = "Fetch missing wheels from here, as asaman sync does.")
+      description =
+          "Download missing wheels from this index, directory or URL, as `asaman sync` does.")
   List<String> wheelhouses = List.of();
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
@@ -73,8 +80,13 @@ public final class SbomCommand extends ProgramCommand {
 
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
+    CommandLine commandLine = super.createCommandLine(commandConsole);
+    setOptionDescription(
+        commandLine.getCommandSpec(),
+        "--python",
+        "List only the wheels for this Python version, such as 3.12. May be repeated.");
     return removeOptions(
-        super.createCommandLine(commandConsole),
+        commandLine,
         "--source-date-epoch",
         "--jobs",
         "--exclude-newer",
@@ -117,17 +129,20 @@ public final class SbomCommand extends ProgramCommand {
         file -> OutputFormat.write(file, text), () -> console.printLines(text));
     if (!commonOptions.quiet) {
       printNoteIfAny(
-          "scanners cannot match these libraries, which have no CPE: ", sbom.librariesWithoutCpe());
+          Message.of(
+              "vulnerability scanners cannot match these libraries, which have no CPE identifier",
+              Hint.of("check their security advisories yourself")),
+          sbom.librariesWithoutCpe());
       printNoteIfAny(
-          "these wheels may hide code that their builds linked statically: ",
+          Message.of("these wheels may contain statically linked code that the SBOM does not list"),
           sbom.wheelsWithMachineCode().stream().map(SbomPythonPackage::name).distinct().toList());
     }
     return ExitCode.OK;
   }
 
-  private void printNoteIfAny(String prefix, List<String> names) {
+  private void printNoteIfAny(Message note, List<String> names) {
     if (!names.isEmpty()) {
-      console.printMessage(Message.of(prefix + String.join(", ", names)));
+      console.printMessage(note.withDetail(String.join(", ", names)));
     }
   }
 

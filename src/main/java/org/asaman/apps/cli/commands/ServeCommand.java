@@ -33,11 +33,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "serve",
     customSynopsis = "asaman serve [-r FILE] [OPTIONS]",
-    header = "Run a package index that knows which wheels match their source.",
+    header = "Run a package index that verifies its wheels.",
     description =
-        "pip, uv and poetry use it like any other index. It passes on the files of your own index,"
-            + " and verifies each wheel that somebody asks for.",
-    exitCodeList = "0:a token was made; a server runs until you stop it",
+        "pip, uv and Poetry use it like any other index. It proxies your configured"
+            + " index, and checks each requested wheel against its source distribution.",
+    exitCodeList = "0:`--new-token` printed a token (the server itself runs until you stop it)",
     footer = {
       "asaman serve -r requirements.txt",
       "pip install -i http://127.0.0.1:8080/simple/ -r requirements.txt"
@@ -47,14 +47,15 @@ public final class ServeCommand extends ProgramCommand {
   @Option(
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
-      description = "Verify what this requirements or lock file lists first.")
+      description = "Verify the packages in this lock or requirements file at startup.")
   List<Path> requirementsFiles = List.of();
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Listen on this address; 0.0.0.0 lets other machines in (default: ${DEFAULT-VALUE}).")
+          "Listen on this address (default: ${DEFAULT-VALUE}). Use 0.0.0.0 to allow other"
+              + " machines to connect.")
   String host = "127.0.0.1";
 
   @Option(
@@ -67,22 +68,22 @@ public final class ServeCommand extends ProgramCommand {
       names = "--policy",
       paramLabel = "POLICY",
       description =
-          "What to do with a wheel that is not proven to match its source. warn: serve it, and flag"
-              + " it on the pages. avoid: have installers take it only if it is pinned. strict:"
-              + " refuse it (default: ${DEFAULT-VALUE}).")
+          "How to treat a wheel that is not verified. warn: serve it, and flag it on the"
+              + " web pages. avoid: let installers use it only if pinned with ==. strict: refuse"
+              + " it (default: ${DEFAULT-VALUE}).")
   UnverifiedWheelServingPolicy policy = UnverifiedWheelServingPolicy.WARN;
 
   @Option(
       names = "--repository",
-      description = "Count a wheel as proven only if its release also agrees with its repository.")
+      description = "Also require each release to match its Git repository.")
   boolean requireRepositoryMatch;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Keep the results, the key and the signed results here (default: $XDG_DATA_HOME/asaman or"
-              + " ~/.local/share/asaman).")
+          "The directory for results, signatures and the signing key (default:"
+              + " $XDG_DATA_HOME/asaman or ~/.local/share/asaman).")
   Optional<Path> dataDirectory = Optional.empty();
 
   @Option(
@@ -96,13 +97,15 @@ public final class ServeCommand extends ProgramCommand {
   @Option(
       names = "--sign",
       paramLabel = "KEY",
-      description = "Sign the results with this key (default: one that is made for this server).")
+      description =
+          "Sign the results with this private key file (default: a key generated for this"
+              + " server).")
   Optional<Path> signingKeyFile = Optional.empty();
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
-      description = "Answer over https with this certificate (PEM).")
+      description = "Serve HTTPS with this certificate (PEM).")
   Optional<Path> tlsCertificateFile = Optional.empty();
 
   @Option(
@@ -115,14 +118,14 @@ public final class ServeCommand extends ProgramCommand {
       names = "--log",
       paramLabel = "FILE",
       description =
-          "Add a line of JSON to this file for each request and result; - is standard output.")
+          "Log each request and result to this file as a line of JSON (- for standard output).")
   Optional<String> logDestination = Optional.empty();
 
   @Option(
       names = "--new-token",
       description =
-          "Print a token that lets programs change the queue, and end. Tokens from before become"
-              + " invalid.")
+          "Print a new API token for changing the verification queue, and exit. Revokes"
+              + " earlier tokens.")
   boolean generateToken;
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
@@ -151,18 +154,14 @@ public final class ServeCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     requirementsFiles = PipedInputBuffer.captureAll(requirementsFiles, System.in);
-    throwUsageIf(
-        port < 0 || port > 65_535,
-        "--port " + port + " is no port",
-        Hint.of("use one up to 65535"));
+    throwUsageIf(port < 0 || port > 65_535, "`--port` must be between 0 and 65535, but is " + port);
     throwUsageIf(
         tlsKeyFile.isPresent() && tlsCertificateFile.isEmpty(),
-        "--tls-key is without --tls-cert",
-        Hint.of("name both"));
+        "`--tls-key` requires `--tls-cert`");
     throwUsageIf(
         databaseUrl.filter(url -> !url.startsWith("jdbc:postgresql:")).isPresent(),
-        "--database is no address of a PostgreSQL database",
-        Hint.of("write jdbc:postgresql://HOST/NAME?user=USER"));
+        "`--database` is not a PostgreSQL JDBC URL",
+        Hint.of("use the form jdbc:postgresql://HOST/NAME?user=USER"));
     Path directory = createDataDirectory();
     String databaseLocation =
         databaseUrl.orElseGet(() -> directory.resolve("asaman.db").toString());
@@ -200,7 +199,10 @@ public final class ServeCommand extends ProgramCommand {
       return createdDirectory;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          directory, "cannot be made", e, Hint.of("name another folder with --data"));
+          directory,
+          "failed to create the directory",
+          e,
+          Hint.of("pass a writable directory with `--data`"));
     }
   }
 
@@ -229,7 +231,7 @@ public final class ServeCommand extends ProgramCommand {
             true);
       } catch (IOException e) {
         throw AsamanException.badFile(
-            logFile, "cannot be written", e, Hint.of("name another --log"));
+            logFile, "failed to write the file", e, Hint.of("pass a writable file with `--log`"));
       }
     }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 final class SingleRequirementsFileOption {
   @Parameters(
       paramLabel = "FILE",
-      description = "The requirements or lock file (default: the one in this folder).")
+      description = "The lock or requirements file (default: found in the current directory).")
   List<Path> positionalFiles = List.of();
 
   @Option(
@@ -48,13 +48,16 @@ final class SingleRequirementsFileOption {
 
   Path resolveFile() {
     throwUsageIf(
-        allFiles().size() > 1, "this takes one requirements file", Hint.of("name one of them"));
+        allFiles().size() > 1,
+        "this command accepts only one lock or requirements file",
+        Hint.of("run the command once for each file"));
     return allFiles().stream()
         .findFirst()
         .or(SingleRequirementsFileOption::findDefaultFile)
         .orElseThrow(() ->
             AsamanException.usage(
-                "this folder has no requirements or lock file", Hint.of("name one")));
+                "found no requirements or lock file in the current directory",
+                Hint.of("pass the path of a file such as uv.lock or requirements.txt")));
   }
 
   /// Returns the project directory if the argument names a project rather than a file. Without an
@@ -85,8 +88,8 @@ final class SingleRequirementsFileOption {
     }
     throwUsageIf(
         !Files.isRegularFile(path) || path.endsWith("pyproject.toml"),
-        "'" + path + "' is no lock or requirements file",
-        Hint.of("name one"));
+        "'" + path + "' is not a lock or requirements file",
+        Hint.of("pass an existing file such as uv.lock or requirements.txt, or its directory"));
     return ProjectLayout.of(path);
   }
 }

@@ -25,7 +25,9 @@ public final class SourceDateEpochConverter implements ITypeConverter<Long> {
       return BuildSettings.parseEpoch(text);
     } catch (IllegalArgumentException _) {
       throw new TypeConversionException(
-          "'" + text + "' is neither seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");
+          "'"
+              + text
+              + "' is neither Unix seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");
     }
   }
 }

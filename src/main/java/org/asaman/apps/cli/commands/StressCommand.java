@@ -37,12 +37,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "stress",
     customSynopsis = "asaman stress [TARGET...] [OPTIONS]",
-    header = "Rebuild wheels under different conditions and show what changes them.",
+    header = "Test whether wheels build reproducibly.",
     description =
-        "Changes the clock, the number of processors and more, and names the cause of every"
-            + " difference. For a project folder it tests the source distribution too, and shows what would change the wheel if you"
-            + " built it without asaman, and how to fix that.",
-    exitCodeList = {"0:all are reproducible", "1:something is not, or was not built"},
+        "Rebuilds each wheel with a different clock, CPU count and more, and reports the"
+            + " cause of every difference. For a project directory, it also tests the source"
+            + " distribution, and shows what would change the wheel in a build without asaman,"
+            + " and how to fix that.",
+    exitCodeList = {"0:every build is reproducible", "1:a build failed or is not reproducible"},
     footer = {"asaman stress .", "asaman stress requirements.txt --html report.html"})
 public final class StressCommand extends ProgramCommand {
   @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
@@ -52,22 +53,23 @@ public final class StressCommand extends ProgramCommand {
       paramLabel = "LIST",
       split = ",",
       description =
-          "Change only these: clock, cpu-count, jobs, kernel, caller (who starts the build), or nothing. With --without-asaman also:"
-              + " path, home, user, hostname, umask, locale, timezone, hash-seed, file-order, mtimes,"
+          "Vary only these conditions (comma-separated): clock, cpu-count, jobs, kernel,"
+              + " caller (who starts the build), or nothing. With `--without-asaman` also: path,"
+              + " home, user, hostname, umask, locale, timezone, hash-seed, file-order, mtimes,"
               + " terminal, environment.")
   List<String> variationNames = List.of();
 
   @Option(
       names = {"--without-asaman", "--naked"},
       description =
-          "Also show what would change the wheel without asaman (the default for project folders"
-              + " without asaman.backend).")
+          "Also show what would change the wheel in a build without asaman (the default for"
+              + " project directories whose build backend is not asaman.backend).")
   boolean testWithoutAsaman;
 
   @Option(
       names = "--fresh",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Ignore earlier results and rebuild everything.")
+      description = "Ignore cached results, and rebuild everything.")
   boolean ignoreCachedResults;
 
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -98,12 +100,12 @@ public final class StressCommand extends ProgramCommand {
     repairOptions.checkUsage(false);
     throwUsageIf(
         testWithoutAsaman && commonOptions.sandbox == SandboxKind.NONE,
-        "--without-asaman needs a sandbox",
-        Hint.of("leave out --sandbox none"));
+        "`--without-asaman` needs a sandbox",
+        Hint.of("remove `--sandbox none`"));
     throwUsageIf(
         !remoteOptions.serverUrls.isEmpty() && (testWithoutAsaman || !variationNames.isEmpty()),
-        "--vary and --without-asaman are for rebuilds here",
-        Hint.of("leave out these or --remote"));
+        "`--remote` cannot be combined with `--vary` or `--without-asaman`",
+        Hint.of("remove `--remote` to rebuild on this machine"));
     BuildRequest request = createRequest();
     ReproducibilityCheckRunner checkRunner =
         new ReproducibilityCheckRunner(
@@ -184,12 +186,13 @@ public final class StressCommand extends ProgramCommand {
         BuildConditionVariation.findByName(name)
             .orElseThrow(() ->
                 AsamanException.usage(
-                    "--vary " + name + " is unknown", Hint.of("see asaman stress --help")));
+                    "invalid value '" + name + "' for `--vary`",
+                    Hint.command("to list the valid values, run", "asaman", "stress", "--help")));
     throwUsageIf(
         !testWithoutAsaman
             && !BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY.contains(variation),
-        "--vary " + name + " changes what asaman always sets to one value",
-        Hint.of("add --without-asaman"));
+        "`--vary " + name + "` has no effect, as asaman keeps this the same in every build",
+        Hint.of("to test its effect on builds without asaman, pass `--without-asaman`"));
     return variation;
   }
 }

@@ -45,19 +45,23 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "sync",
     customSynopsis = "asaman sync [FILE] [OPTIONS]",
-    header = "Build the wheels of your lock from source, and install them.",
+    header = "Build and install your dependencies from source.",
     description =
-        "Locks what changed, builds what is missing, lists the hashes, installs and checks. A new lock is hermetic. Your choices, such as --group, --extra, --only-binary and --python, go into your settings. Name others to change them, or :none: to drop groups, extras or published wheels.",
+        "Locks the build dependencies, builds missing wheels, records their hashes,"
+            + " installs them and checks the virtual environment. By default, a new project"
+            + " builds with Python and compilers from conda-forge. Options such as `--group`,"
+            + " `--extra`, `--only-binary` and `--python` are saved in your settings. Pass new"
+            + " values to change them, or `:none:` to clear one of the first three.",
     exitCodeList = {
-      "0:the wheels and the environment fit your lock",
-      "1:a build or the check failed, or with --locked a file is out of date"
+      "0:the wheels and the virtual environment match your lock file",
+      "1:a build or the environment check failed, or `--locked` found an outdated file"
     },
     footer = {
-      "asaman sync                after each change of your lock",
-      "asaman sync --fix          after a package failed",
-      "asaman sync --locked       a colleague, CI, a deployment",
-      "asaman sync --no-install   a bot's pull request",
-      "asaman verify wheels       rebuild these wheels, and compare"
+      "asaman sync                update after your lock file changed",
+      "asaman sync --fix          try to fix a failed build",
+      "asaman sync --locked       install what was committed, as in CI",
+      "asaman sync --no-install   update the wheels and hashes only",
+      "asaman verify wheels       rebuild your wheels, and compare the results"
     })
 public final class SyncCommand extends ProgramCommand {
   @Spec CommandSpec spec = CommandSpec.create();
@@ -67,36 +71,33 @@ public final class SyncCommand extends ProgramCommand {
   @Option(
       names = "--locked",
       description =
-          "Fail if a committed file would change. --group and --extra then install a part of what is built.")
+          "Fail if the build lock, wheel hashes or settings would change. `--group` and"
+              + " `--extra` then only select what to install.")
   boolean locked;
 
   @Option(
       names = "--fix",
-      description =
-          "Try asaman's advice on the packages that fail, and write the settings that help.")
+      description = "Retry failed builds with the suggested settings, and save those that work.")
   boolean applySuggestedFixes;
 
   @Option(
       names = "--wheels-from",
       paramLabel = "WHEELHOUSE",
       description =
-          "Fetch missing wheels from this index, folder or address, by the hashes in the verified file. May be repeated.")
+          "Download missing wheels from this index, directory or URL, if they match the"
+              + " hashes in verified-*.txt. May be repeated.")
   List<String> wheelhouses = List.of();
 
   @Option(names = "--no-build", description = "Fail instead of building a wheel.")
   boolean noBuild;
 
-  @Option(
-      names = "--no-install",
-      description = "Write the lock, the wheels and their hashes, and use no environment.")
+  @Option(names = "--no-install", description = "Lock and build, but do not install anything.")
   boolean noInstall;
 
-  @Option(names = "--no-dev", description = "Install without the group dev.")
+  @Option(names = "--no-dev", description = "Do not install the `dev` dependency group.")
   boolean noDev;
 
-  @Option(
-      names = "--no-install-project",
-      description = "Install the dependencies, and not the project itself.")
+  @Option(names = "--no-install-project", description = "Do not install the project itself.")
   boolean noInstallProject;
 
   @Option(
@@ -108,7 +109,8 @@ public final class SyncCommand extends ProgramCommand {
   @Option(
       names = "--dry-run",
       description =
-          "Show what would change, and change nothing. With --upgrade, it resolves the new pins.")
+          "Show what would change, without changing it. With `--upgrade`, also resolve the"
+              + " new versions.")
   boolean dryRun;
 
   @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
@@ -116,7 +118,7 @@ public final class SyncCommand extends ProgramCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Keep the wheels here (default: wheels in the project's root).")
+      description = "The directory for the wheels (default: wheels/ in the project root).")
   Optional<Path> outputDirectory = Optional.empty();
 
   @Option(
@@ -124,7 +126,8 @@ public final class SyncCommand extends ProgramCommand {
       paramLabel = "FROM",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
+          "Install build dependencies from wheels (binary), or build them too (source)."
+              + " Default: as in your settings, or binary.")
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
@@ -150,18 +153,20 @@ public final class SyncCommand extends ProgramCommand {
     repairOptions.checkUsage(false);
     throwUsageIf(
         locked && !upgradeOption.packageNames.isEmpty(),
-        "--locked and --upgrade cannot be combined",
-        Hint.of("use one"));
+        "`--locked` and `--upgrade` cannot be combined",
+        Hint.of("remove one of them"));
     throwUsageIf(
-        locked && applySuggestedFixes, "--locked and --fix cannot be combined", Hint.of("use one"));
+        locked && applySuggestedFixes,
+        "`--locked` and `--fix` cannot be combined",
+        Hint.of("remove one of them"));
     throwUsageIf(
         noBuild && (applySuggestedFixes || !upgradeOption.packageNames.isEmpty()),
-        "--no-build cannot be combined with --fix or --upgrade",
-        Hint.of("leave it out"));
+        "`--no-build` cannot be combined with `--fix` or `--upgrade`",
+        Hint.of("remove `--no-build`"));
     throwUsageIf(
         noInstall && !createInstallFilter().equals(PackageInstallFilter.ALL),
-        "--no-dev, --no-install-project and --package choose what is installed, not what is built",
-        Hint.of("leave them out, or --no-install"));
+        "`--no-install` cannot be combined with `--no-dev`, `--no-install-project` or `--package`",
+        Hint.of("remove those options, as they select what is installed, not what is built"));
     if (dryRun) {
       SyncChangeFormatter.formatDryRun(
               this.<SyncPreview>runWithBuildService(
@@ -272,8 +277,8 @@ public final class SyncCommand extends ProgramCommand {
     URI url =
         ExceptionTranslator.parseArgument(
             () -> PackageIndexOptions.parseLocation(text),
-            "--wheels-from: ",
-            Hint.of("name an index, a folder or an address"));
+            "invalid `--wheels-from`: ",
+            Hint.of("pass a directory, or the URL of an index or a wheel directory"));
     // Reject a mistyped URL that was parsed as a local path. Messages print paths in full, which
     // would leak credentials in the URL.
     throwUsageIf(
@@ -282,10 +287,10 @@ public final class SyncCommand extends ProgramCommand {
                 !SecretRedactor.redact(text).equals(text)
                     || (text.contains("?") && Files.notExists(path)))
             .isPresent(),
-        "--wheels-from: '"
+        "`--wheels-from`: '"
             + SecretRedactor.redact(text).replaceFirst("\\?.*", "?TOKEN")
-            + "' has a login or a query, but is no web address",
-        Hint.of("start it with https://"));
+            + "' has credentials or a query, but is not an HTTP URL",
+        Hint.of("start the URL with https://"));
     return url;
   }
 

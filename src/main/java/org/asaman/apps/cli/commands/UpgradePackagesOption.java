@@ -22,7 +22,8 @@ final class UpgradePackagesOption {
       arity = "0..1",
       fallbackValue = ALL_PACKAGES,
       description =
-          "Pin everything again, or only this package, build tool or bundled library. May be repeated.")
+          "Upgrade the locked build inputs: all, or only for this package, build dependency"
+              + " or bundled library. May be repeated.")
   List<String> packageNames = List.of();
 
   /// Reinterprets `--upgrade requirements.txt` as `requirements.txt --upgrade`, because picocli

@@ -32,7 +32,7 @@ final class VerificationReportPrinter {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "Print the result as text (the default), json, markdown or sarif.")
+      description = "The output format: text (the default), json, markdown or sarif.")
   ReportFormat format = ReportFormat.TEXT;
 
   void checkUsage(ReportFileWriter reportWriter) {
@@ -40,8 +40,8 @@ final class VerificationReportPrinter {
         format != ReportFormat.TEXT
             && format != ReportFormat.JSON
             && reportWriter.writesJsonToStdout(),
-        "--json - and --format " + format + " both write to standard output",
-        Hint.of("name a file for --json"));
+        "`--json -` and `--format " + format + "` both write to standard output",
+        Hint.of("pass a file name to `--json`"));
   }
 
   void print(

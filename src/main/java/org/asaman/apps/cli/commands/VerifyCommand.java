@@ -28,13 +28,14 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
@@ -60,7 +61,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -69,17 +69,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     customSynopsis = "asaman verify [TARGET...] [OPTIONS]",
-    header = "Check that the wheels you install match their source distributions.",
+    header = "Check that wheels match their source distributions.",
     description =
-        "Rebuilds each published wheel from its source distribution and compares the two. With"
-            + " --repository, also compares the source distribution with the project's repository.",
-    exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
+        "Rebuilds each published wheel from its source distribution (sdist) and compares"
+            + " the two. With `--repository`, also compares the sdist with its Git repository.",
+    exitCodeList = {
+      "0:every wheel passed (see `--require`)",
+      "1:at least one wheel failed verification"
+    },
     footer = {
-      "asaman verify                 what your lock or requirements file lists",
-      "asaman verify --quick         the same in seconds, without building",
-      "asaman verify --accept        read the findings, and decide on them once",
-      "asaman verify six==1.16.0",
-      "asaman verify .venv           what is installed, and what was changed since"
+      "asaman verify                 verify the packages in your lock file",
+      "asaman verify --quick         check them in seconds, without building",
+      "asaman verify --accept        review the findings, and accept harmless ones",
+      "asaman verify six==1.16.0     verify one release",
+      "asaman verify .venv           verify what is installed, and find later edits"
     })
 public class VerifyCommand extends ProgramCommand {
 
@@ -87,9 +90,10 @@ public class VerifyCommand extends ProgramCommand {
       paramLabel = "TARGET",
       arity = "0..*",
       description =
-          "A lock or requirements file, a project folder, a script, NAME or NAME==VERSION, a wheel, a folder of"
-              + " wheels, a virtual environment, or - to read requirements from standard input"
-              + " (default: the lock or requirements file in this folder).")
+          "A lock or requirements file, project directory, script, NAME or NAME==VERSION,"
+              + " wheel, directory of wheels, virtual environment, or - for requirements on"
+              + " standard input (default: the lock or requirements file in the current"
+              + " directory).")
   List<String> targets = List.of();
 
   @Option(
@@ -101,30 +105,36 @@ public class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--quick",
       description =
-          "Compare each wheel with its source distribution, and build nothing. Needs no sandbox.")
+          "Compare each wheel with its source distribution without building. Needs no sandbox.")
   boolean quick;
 
   @Option(
       names = "--repository",
-      description = "Also compare each release with a commit of its repository. Uses git.")
+      description =
+          "Also compare each release with a commit in its source repository. Requires Git.")
   boolean compareWithRepository;
 
   @Option(
       names = "--all-platforms",
-      description = "Also compare the wheels for other systems and Pythons, without a build.")
+      description =
+          "Also compare the wheels for other platforms and Python versions, without"
+              + " building them.")
   boolean allPlatforms;
 
   @Option(
       names = "--require",
       paramLabel = "RESULT",
       description =
-          "The worst result that passes: match, repacked, equivalent or compiled (the default).")
+          "The weakest result that passes: match (same bytes), repacked (harmless"
+              + " differences), equivalent (proven machine code) or compiled (unproven, the"
+              + " default).")
   Optional<String> requiredResultName = Optional.empty();
 
   @Option(
       names = "--strict",
       description =
-          "Fail on notes too. After a rebuild, the wheel must install exactly what its source builds.")
+          "Also fail on notes (minor findings). After a rebuild, the wheel must install"
+              + " exactly what its source builds.")
   boolean strict;
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
@@ -141,14 +151,16 @@ public class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--rebuild",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Rebuild every wheel here, even if enough builders that you trust agree on it.")
+      description =
+          "Rebuild every wheel locally, even if enough trusted builders have signed a"
+              + " result for it.")
   boolean alwaysRebuild;
 
   @Option(
       names = {"--no-rebuild", "--offline"},
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "Rebuild nothing here: only the signed results of builders that you trust count.")
+          "Do not rebuild. Rely on the signed results of the builders in `[tool.asaman.trust]`.")
   boolean noRebuild;
 
   @Option(
@@ -156,8 +168,8 @@ public class VerifyCommand extends ProgramCommand {
       paramLabel = "DIR",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "Write down how each wheel was rebuilt, as NAME.recipe.json. Name such a file as TARGET to"
-              + " rebuild the wheel on another machine.")
+          "Save how each wheel was rebuilt in this directory, as NAME.recipe.json. Pass"
+              + " such a file as TARGET to repeat the rebuild on another machine.")
   Optional<Path> recipeDirectory = Optional.empty();
 
   @Option(
@@ -172,8 +184,10 @@ public class VerifyCommand extends ProgramCommand {
       names = "--wheels",
       paramLabel = "DIR|KIND",
       description =
-          "Compare a virtual environment with your own wheels in this folder. Or choose the published wheels:"
-              + " best (the default) means all that an installer could take here, pure those for every platform, native those for this one.")
+          "DIR: compare a virtual environment with your own wheels in this directory. KIND:"
+              + " select the published wheels to verify: best (all that an installer could pick"
+              + " here, the default), pure (platform-independent) or native (specific to this"
+              + " platform).")
   String wheelKindOrDirectory = "best";
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
@@ -184,8 +198,7 @@ public class VerifyCommand extends ProgramCommand {
   public CommandLine createCommandLine(Console commandConsole) {
     CommandLine commandLine =
         adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
-    setOptionDescription(
-        commandLine.getCommandSpec(), "--verbose", "Show everything that differs.");
+    setOptionDescription(commandLine.getCommandSpec(), "--verbose", "Show every difference.");
     return commandLine;
   }
 
@@ -194,19 +207,14 @@ public class VerifyCommand extends ProgramCommand {
     setOptionDescription(
         command,
         "--as-of",
-        "Start with build tools released before this date (default: the day each wheel was uploaded).");
+        "First try build dependencies released before this date (default: the day each"
+            + " wheel was uploaded).");
     setOptionDescription(
         command,
         "--python",
-        "Verify the wheels for this Python: a version such as 3.12, or a path (default: the project's, or python3). Others are tried too.");
+        "Verify the wheels for this Python: a version such as 3.12, or a path (default:"
+            + " the project's, or python3). Rebuilds may try other versions too.");
     return commandLine;
-  }
-
-  private static void setOptionDescription(
-      CommandSpec command, String optionName, String description) {
-    OptionSpec option = command.findOption(optionName);
-    command.remove(option);
-    command.addOption(option.toBuilder().description(description).build());
   }
 
   /// Maps each target argument to the project's wheel output directories. The list is empty if the
@@ -280,10 +288,7 @@ public class VerifyCommand extends ProgramCommand {
     checkConflictingOptions();
     reportPrinter.checkUsage(reportWriter);
     reportWriter.prepare(console);
-    throwUsageIf(
-        maxBuildAttempts < 1,
-        "--tries " + maxBuildAttempts + " is too few",
-        Hint.of("use 1 or more"));
+    throwUsageIf(maxBuildAttempts < 1, "`--tries` must be at least 1, but is " + maxBuildAttempts);
     Optional<VerificationResultLabel> requiredResult = parseRequiredResult();
     checkRequirementsExist();
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
@@ -304,20 +309,20 @@ public class VerifyCommand extends ProgramCommand {
   private void checkConflictingOptions() {
     throwUsageIf(
         quick && signingOptions.keyFile.isPresent(),
-        "--quick builds nothing, so there is no rebuild to sign",
-        Hint.of("leave out --sign or --quick"));
+        "`--sign` requires a rebuild, but `--quick` builds nothing",
+        Hint.of("remove one of them"));
     throwUsageIf(
         quick && (alwaysRebuild || noRebuild || recipeDirectory.isPresent()),
-        "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
-        Hint.of("use one"));
+        "`--quick` cannot be combined with `--rebuild`, `--no-rebuild` or `--recipes`",
+        Hint.of("remove one of them"));
     throwUsageIf(
         allPlatforms && (noRebuild || signingOptions.keyFile.isPresent()),
-        "--all-platforms cannot be combined with --no-rebuild or --sign",
-        Hint.of("run it separately, with --quick"));
+        "`--all-platforms` cannot be combined with `--no-rebuild` or `--sign`",
+        Hint.of("check the other platforms in a separate run, with `--all-platforms --quick`"));
     throwUsageIf(
         quick && machineCodeOption.enabled,
-        "--machine-code needs a rebuild, and --quick builds nothing",
-        Hint.of("use one"));
+        "`--machine-code` requires a rebuild, but `--quick` builds nothing",
+        Hint.of("remove one of them"));
   }
 
   private Optional<VerificationResultLabel> parseRequiredResult() {
@@ -327,11 +332,11 @@ public class VerifyCommand extends ProgramCommand {
             .findFirst();
     throwUsageIf(
         requiredResultName.isPresent() && requiredResult.isEmpty(),
-        "--require " + requiredResultName.orElse("") + " is not a result",
+        "invalid value '" + requiredResultName.orElse("") + "' for `--require`",
         Hint.of(
             VerificationResultLabel.validForRequire().stream()
                 .map(VerificationResultLabel::toString)
-                .collect(Collectors.joining(", ", "use ", ""))));
+                .collect(Collectors.joining(", ", "use one of: ", ""))));
     return requiredResult;
   }
 
@@ -340,7 +345,7 @@ public class VerifyCommand extends ProgramCommand {
       throwUsageIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
           "'" + file + "' not found",
-          Hint.of("name a lock or requirements file"));
+          Hint.of("pass the path of an existing lock or requirements file"));
     }
   }
 
@@ -432,12 +437,26 @@ public class VerifyCommand extends ProgramCommand {
   private void checkRebuildMode(ProjectConfig config) {
     throwUsageIf(
         alwaysRebuild && noRebuild,
-        "--rebuild and --no-rebuild cannot be combined",
-        Hint.of("use one"));
+        "`--rebuild` and `--no-rebuild` cannot be combined",
+        Hint.of("remove one of them"));
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
-        "--no-rebuild needs builders that you trust",
-        Hint.of("name them in [tool.asaman.trust]"));
+        "`--no-rebuild` relies on signed results, but no trusted builder is configured",
+        Hint.of("remove `--no-rebuild` to rebuild the wheels on this machine"),
+        trustedBuilderHint(config.settingsFile()));
+  }
+
+  private static Hint trustedBuilderHint(PackageSettingsFile file) {
+    String table = String.join(".", file.keyPath("trust"));
+    return Hint.snippet(
+        "or, to trust a builder, add its details to " + file.path(),
+        List.of(
+            "[" + table + "]",
+            "quorum = 1",
+            "[[" + table + ".builder]]",
+            "name = \"example\"",
+            "key = \"PUBLIC KEY\"",
+            "evidence = \"https://evidence.example.org/\""));
   }
 
   private void checkSamePolicy(VerifyTargets selectedTargets, ProjectConfig config) {
@@ -448,8 +467,8 @@ public class VerifyCommand extends ProgramCommand {
             .map(ProjectDependencyFiles::settingsLookupPath)
             .map(UnixFileOwnership::readVerifyConfig)
             .anyMatch(otherConfig -> !otherConfig.hasSameVerifyPolicy(config)),
-        "the files have different settings of what is good enough",
-        Hint.of("verify them one by one"));
+        "the targets belong to projects with different verification settings",
+        Hint.of("run the command once for each target"));
   }
 
   private WheelVerificationService.ResultWithTargets verify(
@@ -475,8 +494,9 @@ public class VerifyCommand extends ProgramCommand {
           .findFirst()
           .ifPresent(layout ->
               progress.note(
-                  "this checks the published wheels; to check your own, run asaman verify "
-                      + ShellQuoter.quote(layout.output())));
+                  "checking the published wheels, not those that `asaman sync` built",
+                  Hint.command(
+                      "to check your own wheels, run", "asaman", "verify", layout.output())));
     }
     ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
@@ -545,24 +565,40 @@ public class VerifyCommand extends ProgramCommand {
   private AvailableWheelInventory scanLocalWheels(VerifyTargets selectedTargets) {
     throwUsageIf(
         !Files.isDirectory(Path.of(wheelKindOrDirectory)),
-        "--wheels " + wheelKindOrDirectory + " is neither a folder nor best, pure or native",
-        Hint.of("name the folder of your wheels"));
+        "invalid value '" + wheelKindOrDirectory + "' for `--wheels`",
+        Hint.of("pass an existing directory of wheels, or one of: best, pure, native"));
     throwUsageIf(
         targets.size() != 1 || selectedTargets.environments().size() != 1,
-        "--wheels DIR is for one virtual environment",
-        Hint.of("run asaman verify .venv --wheels " + wheelKindOrDirectory));
-    throwUsageIf(
-        alwaysRebuild
-            || noRebuild
-            || compareWithRepository
-            || allPlatforms
-            || machineCodeOption.enabled
-            || acceptOptions.enabled
-            || signingOptions.keyFile.isPresent()
-            || reportWriter.htmlFile.isPresent()
-            || recipeDirectory.isPresent(),
-        "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
-        Hint.of("to check the wheels themselves, name their folder in another run"));
+        "`--wheels DIR` requires exactly one virtual environment as the target",
+        Hint.command(
+            "to check .venv, run", "asaman", "verify", ".venv", "--wheels", wheelKindOrDirectory));
+    List<String> conflictingOptions =
+        Stream.of(
+                Map.entry("--rebuild", alwaysRebuild),
+                Map.entry("--no-rebuild", noRebuild),
+                Map.entry("--repository", compareWithRepository),
+                Map.entry("--all-platforms", allPlatforms),
+                Map.entry("--machine-code", machineCodeOption.enabled),
+                Map.entry("--accept", acceptOptions.enabled),
+                Map.entry("--sign", signingOptions.keyFile.isPresent()),
+                Map.entry("--html", reportWriter.htmlFile.isPresent()),
+                Map.entry("--recipes", recipeDirectory.isPresent()))
+            .filter(Map.Entry::getValue)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!conflictingOptions.isEmpty()) {
+      // `asaman evidence` always rebuilds, and has no option for that.
+      String conflict =
+          this instanceof EvidenceCommand
+              ? "asaman evidence"
+              : String.join("`, `", conflictingOptions);
+      throw AsamanException.usage(
+          Message.of("`--wheels DIR` cannot be used with `" + conflict + "`")
+              .withCause("it compares a virtual environment with wheels, and reads no source")
+              .withHints(
+                  Hint.of(
+                      "to check the wheels themselves, pass their directory as the target instead")));
+    }
     return AvailableWheelInventory.scan(
         Path.of(wheelKindOrDirectory),
         selectedTargets.environments().getFirst().root(),
@@ -585,7 +621,7 @@ public class VerifyCommand extends ProgramCommand {
           new AttestationFolder(
               signingOptions.resolveDirectory(), AttestationSigningOptions.createAuthor(key)));
       if (!commonOptions.quiet) {
-        console.status("the signed results are in " + signingOptions.resolveDirectory());
+        console.status("wrote the signed results to " + signingOptions.resolveDirectory());
       }
     });
   }
@@ -595,7 +631,10 @@ public class VerifyCommand extends ProgramCommand {
       Files.createDirectories(directory);
     } catch (IOException e) {
       throw AsamanException.badFile(
-          directory, "cannot be made", e, Hint.of("name another --recipes"));
+          directory,
+          "failed to create the directory",
+          e,
+          Hint.of("pass a writable directory with `--recipes`"));
     }
     ReportFileWriter.writeFile(
         directory.resolve(recipe.wheel().filename() + RebuildRecipe.FILE_SUFFIX),

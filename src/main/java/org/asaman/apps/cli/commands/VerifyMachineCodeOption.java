@@ -12,13 +12,14 @@ final class VerifyMachineCodeOption {
   @Option(
       names = "--machine-code",
       description =
-          "Prove machine code with the compiler nearest to the publisher's, from conda-forge. Only for x86-64 Linux.")
+          "Also verify compiled code, using the conda-forge compiler closest to the"
+              + " publisher's. Only for x86-64 Linux.")
   boolean enabled;
 
   void checkEnabledIfRequired(VerificationPolicy policy) {
     throwUsageIf(
         !enabled && policy.requiredLevel() == WheelMatchLevel.EQUIVALENT,
-        "the required result, equivalent, needs a proof of machine code",
-        Hint.of("add --machine-code"));
+        "the required result `equivalent` is only possible with `--machine-code`",
+        Hint.of("pass `--machine-code` to also verify compiled code"));
   }
 }

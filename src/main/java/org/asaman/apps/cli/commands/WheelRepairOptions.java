@@ -16,7 +16,8 @@ final class WheelRepairOptions {
       names = "--repair",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "Copy the system libraries that a wheel needs into it, and set its manylinux or musllinux tag.")
+          "Bundle shared libraries into each wheel and set its manylinux or musllinux tag,"
+              + " as auditwheel does.")
   boolean repair;
 
   @Option(
@@ -24,13 +25,14 @@ final class WheelRepairOptions {
       paramLabel = "TAG",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "Require this tag of --repair, such as manylinux_2_28 (default: the one that most systems accept).")
+          "The platform tag for `--repair`, such as manylinux_2_28 (default: the most"
+              + " compatible one).")
   Optional<String> platformTag = Optional.empty();
 
   @Option(
       names = "--strip",
       order = CommandHelpFormatter.ADVANCED_SECTION,
-      description = "Strip debug information from machine code.")
+      description = "Strip debug information from compiled code.")
   boolean strip;
 
   WheelRepairSettings toSettings() {
@@ -44,18 +46,20 @@ final class WheelRepairOptions {
     OperatingSystem system = OperatingSystem.current();
     boolean isDisabled = toSettings().equals(WheelRepairSettings.NONE);
     throwUsageIf(
-        platformTag.isPresent() && !repair, "--plat is for --repair", Hint.of("add --repair"));
+        platformTag.isPresent() && !repair,
+        "`--plat` requires `--repair`",
+        Hint.of("pass `--repair` to bundle shared libraries and set the tag, as auditwheel does"));
     throwUsageIf(
         platformTag.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
-        "--plat " + tag + " is not a tag of manylinux or musllinux",
-        Hint.of("name one such as manylinux_2_28"));
+        "invalid value '" + tag + "' for `--plat`",
+        Hint.of("pass a manylinux or musllinux tag, such as manylinux_2_28"));
     throwUsageIf(
         !isDisabled && system != OperatingSystem.LINUX,
-        "--repair and --strip are for wheels of Linux",
-        Hint.of("leave them out on " + system));
+        "`--repair` and `--strip` are only supported on Linux",
+        Hint.of("remove these options on " + system));
     throwUsageIf(
         !isDisabled && keepRawWheels,
-        "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
-        Hint.of("--raw keeps the backend's own bytes"));
+        "`--raw` and `" + (repair ? "--repair" : "--strip") + "` cannot be combined",
+        Hint.of("remove `--raw`, which keeps wheels exactly as the build backend wrote them"));
   }
 }

@@ -13,6 +13,7 @@ import org.asaman.apps.cli.commands.CommonCommandOptions;
 import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -40,7 +41,10 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
       description = "Try up to N ways to build each wheel.")
   int maxBuildAttempts;
 
-  @Option(names = "--wheels", paramLabel = "KIND", description = "best, pure or native.")
+  @Option(
+      names = "--wheels",
+      paramLabel = "KIND",
+      description = "The wheels to verify: best, pure or native.")
   Optional<PublishedDistributionFetcher.WheelFilter> wheelKind = Optional.empty();
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
@@ -85,7 +89,10 @@ abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          Path.of(System.getProperty("java.io.tmpdir")), "cannot be written", e);
+          Path.of(System.getProperty("java.io.tmpdir")),
+          "failed to write a temporary file",
+          e,
+          Hint.of("check the directory's permissions"));
     }
   }
 

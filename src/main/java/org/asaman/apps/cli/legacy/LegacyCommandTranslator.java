@@ -13,6 +13,7 @@ import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
 import org.asaman.apps.cli.terminal.Console;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -74,7 +75,9 @@ public final class LegacyCommandTranslator {
     if (remainingArguments.size() < arguments.size()
         && Collections.disjoint(arguments, Set.of("-q", "--quiet"))) {
       console.printMessage(
-          Message.of("--reuse reads no folder now; finished wheels come from the cache"));
+          Message.of(
+              "`--reuse` has no effect, as built wheels are reused from the cache",
+              Hint.of("remove `--reuse` and its directory from the command")));
     }
     return remainingArguments;
   }
@@ -116,7 +119,9 @@ public final class LegacyCommandTranslator {
     if (Stream.of("-r", "-s", "-d").anyMatch(parseResult::hasMatchedOption)) {
       if (!parseResult.hasMatchedOption("--quiet")) {
         console.printMessage(
-            Message.of("asaman verify " + stressOptions.getFirst() + " runs asaman stress"));
+            Message.of(
+                "`asaman verify " + stressOptions.getFirst() + "` now runs `asaman stress`",
+                Hint.of("replace `verify` with `stress` in your command")));
       }
       commandLines.add(
           Stream.concat(Stream.of("stress"), formatMatchedOptions(parseResult, List.of()).stream())
@@ -134,9 +139,10 @@ public final class LegacyCommandTranslator {
                   name -> verifySpec.findOption(name) == null || optionsUsedByStress.contains(name))
               .toList();
       console.warning(
-          Message.of(
-              "wheels are rebuilt here from your lock or their build records, without "
-                  + String.join(", ", omittedOptions)));
+          Message.of("ignoring `" + String.join("`, `", omittedOptions) + "` for the given wheels")
+              .withCause("wheels are rebuilt on this machine, from their locked or recorded inputs")
+              .withHints(
+                  Hint.of("to use such options, pass the requirements file to `asaman stress`")));
       commandLines.add(
           Stream.of(
                   List.of("verify", "--rebuild"),

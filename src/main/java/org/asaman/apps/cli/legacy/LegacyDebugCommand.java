@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "debug",
     hidden = true,
     customSynopsis = "asaman debug pep440 | man DIR | fish",
-    header = "An old command for tests and packagers.")
+    header = "Legacy tools for tests and packagers.")
 final class LegacyDebugCommand extends ProgramCommand {
   private final LegacyCommandForwarder forwarder;
 
@@ -35,14 +35,18 @@ final class LegacyDebugCommand extends ProgramCommand {
     this.forwarder = forwarder;
   }
 
-  @Parameters(index = "0", paramLabel = "WHAT", description = "pep440, man or fish.")
+  @Parameters(
+      index = "0",
+      paramLabel = "WHAT",
+      description =
+          "pep440 (answer version queries), man (write man pages) or fish (print completions).")
   String action = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "DIR",
-      description = "Write the man pages here.")
+      description = "The output directory for the man pages.")
   Optional<Path> manPageDirectory = Optional.empty();
 
   @Override
@@ -57,7 +61,7 @@ final class LegacyDebugCommand extends ProgramCommand {
       case "fish" -> listCommandSpecs().forEach(this::printFishCompletions);
       default ->
           throw AsamanException.usage(
-              "unknown argument '" + action + "'", Hint.of("see asaman debug --help"));
+              "unknown argument '" + action + "'", Hint.of("pass `pep440`, `man` or `fish`"));
     }
     return ExitCode.OK;
   }
@@ -69,12 +73,15 @@ final class LegacyDebugCommand extends ProgramCommand {
 
   private void writeManPage(CommandSpec command) {
     Path directory =
-        manPageDirectory.orElseThrow(
-            () -> AsamanException.usage("no folder is named", Hint.of("use asaman debug man DIR")));
+        manPageDirectory.orElseThrow(() ->
+            AsamanException.usage(
+                "missing the output directory for the man pages",
+                Hint.command("to write them to ./man, run", "asaman", "debug", "man", "./man")));
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw AsamanException.badFile(directory, "cannot be made", e, Hint.of("name another folder"));
+      throw AsamanException.badFile(
+          directory, "failed to create the directory", e, Hint.of("pass a writable directory"));
     }
     String name = command.qualifiedName("-");
     String text =
@@ -84,9 +91,7 @@ final class LegacyDebugCommand extends ProgramCommand {
             .map(line -> "\\&" + line.replace("\\", "\\e").replace("-", "\\-") + "\n")
             .collect(Collectors.joining());
     ReportFileWriter.writeFile(
-        directory.resolve(name + ".1"),
-        ".TH " + name + " 1\n.SH DESCRIPTION\n.nf\n" + text,
-        "folder");
+        directory.resolve(name + ".1"), ".TH " + name + " 1\n.SH DESCRIPTION\n.nf\n" + text, "DIR");
   }
 
   private void printFishCompletions(CommandSpec command) {

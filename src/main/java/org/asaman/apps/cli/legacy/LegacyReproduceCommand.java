@@ -16,26 +16,26 @@ import picocli.CommandLine.Parameters;
     name = "reproduce",
     hidden = true,
     customSynopsis = "asaman reproduce TARGET... [OPTIONS]",
-    header = "An old command: use asaman verify --require match --recipes DIR.",
-    exitCodeList = {"0:every wheel matches", "1:at least one does not"})
+    header = "Legacy command: use `asaman verify --require match --recipes DIR` instead.",
+    exitCodeList = {"0:every wheel matches", "1:at least one wheel does not match"})
 final class LegacyReproduceCommand extends AbstractLegacyVerifyCommand {
   LegacyReproduceCommand(LegacyCommandForwarder forwarder) {
     super(forwarder);
   }
 
-  @Parameters(paramLabel = "TARGET", description = "NAME==VERSION, a wheel or a recipe.")
+  @Parameters(paramLabel = "TARGET", description = "NAME==VERSION, a wheel or a .recipe.json file.")
   List<String> targets = List.of();
 
   @Option(
       names = {"-r", "--requirement"},
       paramLabel = "FILE",
-      description = "Verify what a requirements file lists.")
+      description = "Verify the packages in a requirements file.")
   List<String> requirementsFiles = List.of();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Write the recipes here (default: recipes).")
+      description = "Save how each wheel was rebuilt in this directory (default: recipes).")
   Path recipeDirectory = Path.of("recipes");
 
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -45,7 +45,8 @@ final class LegacyReproduceCommand extends AbstractLegacyVerifyCommand {
     reportWriter.prepare(console);
     if (targets.isEmpty() && requirementsFiles.isEmpty()) {
       throw AsamanException.usage(
-          "nothing to reproduce", Hint.of("name NAME==VERSION, a wheel, a recipe or -r FILE"));
+          "nothing to reproduce",
+          Hint.of("pass NAME==VERSION, a wheel, a .recipe.json file or `-r FILE`"));
     }
     VerifyOutcome outcome = runVerify(targets, recipeDirectory);
     outcome

@@ -26,37 +26,46 @@ import picocli.CommandLine.Parameters;
     name = "root",
     hidden = true,
     customSynopsis = "asaman root debian SUITE [OPTIONS]",
-    header = "An old command: use mmdebstrap, or give --root a container image.",
-    exitCodeList = {"0:the root is made", "1:no root was made, or --debs gave another one"})
+    header = "Legacy command: use mmdebstrap, or pass a container image to `--root`.",
+    exitCodeList = {
+      "0:the root file system was created",
+      "1:creation failed, or `--debs` produced a different hash than before"
+    })
 final class LegacyRootfsCommand extends ProgramCommand {
   private static final String DEBIAN_NAME_REGEX = "[a-z0-9][a-z0-9.+-]*";
 
-  @Parameters(index = "0", paramLabel = "debian", description = "The distribution.")
+  @Parameters(
+      index = "0",
+      paramLabel = "debian",
+      description = "The Linux distribution, which must be debian.")
   String distribution = "";
 
-  @Parameters(index = "1", paramLabel = "SUITE", description = "Such as bookworm.")
+  @Parameters(
+      index = "1",
+      paramLabel = "SUITE",
+      description = "The Debian release, such as bookworm.")
   String suite = "";
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "Write this file (default: root.tar).")
+      description = "The output file (default: root.tar).")
   Path outputFile = Path.of("root.tar");
 
   @Option(
       names = "--include",
       paramLabel = "PACKAGES",
       split = ",",
-      description = "Add these packages.")
+      description = "Also install these Debian packages.")
   List<String> extraPackages = List.of();
 
-  @Option(names = "--minimal", description = "Leave out compilers, Python and libraries.")
+  @Option(names = "--minimal", description = "Exclude compilers, Python and libraries.")
   boolean minimal;
 
   @Option(
       names = "--debs",
       paramLabel = "DIR",
-      description = "Install the package files that an earlier run kept.")
+      description = "Install the .deb files saved by an earlier run.")
   String debDirectory = "";
 
   @Option(
@@ -68,7 +77,7 @@ final class LegacyRootfsCommand extends ProgramCommand {
 
   @Option(
       names = {"-v", "--verbose"},
-      description = "Show what mmdebstrap said.")
+      description = "Show the output of mmdebstrap.")
   boolean verbose;
 
   @Option(
@@ -81,22 +90,22 @@ final class LegacyRootfsCommand extends ProgramCommand {
     throwUsageIf(
         !distribution.equals("debian"),
         "unknown distribution '" + distribution + "'",
-        Hint.of("use debian"));
+        Hint.of("pass `debian`, the only supported distribution"));
     throwUsageIf(
         !suite.matches(DEBIAN_NAME_REGEX),
-        "'" + suite + "' is not a suite",
-        Hint.of("name one such as bookworm"));
+        "'" + suite + "' is not a valid Debian release name",
+        Hint.of("pass a release such as bookworm"));
     extraPackages.forEach(name ->
         throwUsageIf(
             !name.matches(DEBIAN_NAME_REGEX),
-            "'" + name + "' is not a package",
-            Hint.of("correct --include")));
+            "'" + name + "' is not a valid Debian package name",
+            Hint.of("pass comma-separated names, such as `--include libssl-dev,cmake`")));
     throwUsageIf(
         !debDirectory.isEmpty() && (minimal || !extraPackages.isEmpty()),
-        "--debs already names the packages",
-        Hint.of("leave out --include and --minimal"));
+        "`--debs` cannot be combined with `--include` or `--minimal`",
+        Hint.of("remove `--include` and `--minimal`, as `--debs` selects the packages"));
     if (!quiet) {
-      console.printMessage(Message.of("running mmdebstrap; this can take minutes"));
+      console.printMessage(Message.of("running mmdebstrap, which can take minutes"));
     }
     List<String> command =
         List.of(
@@ -128,7 +137,9 @@ final class LegacyRootfsCommand extends ProgramCommand {
       return processResult.exitCode();
     } catch (IOException | TimeoutException e) {
       console.error(
-          Message.of("no root was made (" + e.getMessage() + "); it needs python3 and mmdebstrap"));
+          Message.of("failed to create the root file system")
+              .withCause(String.valueOf(e.getMessage()))
+              .withHints(Hint.of("check that python3 and mmdebstrap are installed")));
       return ExitCode.FAILED;
     }
   }

@@ -43,10 +43,10 @@ import tools.jackson.databind.node.ObjectNode;
     name = "survey",
     hidden = true,
     customSynopsis = "asaman survey LIST [OPTIONS]",
-    header = "An old command: use asaman verify --html FILE with pinned requirements.",
+    header = "Legacy command: use `asaman verify --html FILE` with a lock file instead.",
     exitCodeList = {
       "0:the survey is complete, whatever it found",
-      "1:an index or a tool did not answer"
+      "1:an index or a tool did not respond"
     })
 final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
   LegacySurveyCommand(LegacyCommandForwarder forwarder) {
@@ -59,13 +59,13 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Write the reports and recipes here (default: survey).")
+      description = "The output directory (default: survey).")
   Path outputDirectory = Path.of("survey");
 
   @Option(names = "--most", paramLabel = "N", description = "Verify up to N projects.")
   int maxProjects = Integer.MAX_VALUE;
 
-  @Option(names = "--title", paramLabel = "TEXT", description = "The title of the page.")
+  @Option(names = "--title", paramLabel = "TEXT", description = "The title of the HTML report.")
   String title = "";
 
   /// The releases that a survey verifies, saved as `plan.json` so that repeated runs use the same
@@ -88,8 +88,7 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    throwUsageIf(
-        maxProjects < 1, "--most " + maxProjects + " is too few", Hint.of("use 1 or more"));
+    throwUsageIf(maxProjects < 1, "`--most` must be at least 1, but is " + maxProjects);
     SurveyPlan plan = loadOrCreatePlan(readProjectNames());
     List<String> arguments = new ArrayList<>(plan.wheels());
     if (wheelKind.isEmpty()) {
@@ -116,7 +115,7 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
     ReportFileWriter.writeFile(
         htmlFile, HtmlReportFormatter.render(report.put("title", title).toString()), "--output");
     if (!commonOptions.quiet) {
-      console.printLine("the report is " + htmlFile);
+      console.printLine("wrote the report to " + htmlFile);
     }
     return report.path("causes").has("no-answer") ? ExitCode.FAILED : ExitCode.OK;
   }
@@ -139,7 +138,9 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
           .error(String.valueOf(e.getMessage()), Hint.of("write one project name on each line"));
     }
     throwUsageIf(
-        names.isEmpty(), projectListFile + " names no project", Hint.of("write one on each line"));
+        names.isEmpty(),
+        projectListFile + " lists no projects",
+        Hint.of("write one project name on each line"));
     return List.copyOf(names);
   }
 
@@ -156,7 +157,10 @@ final class LegacySurveyCommand extends AbstractLegacyVerifyCommand {
       // plan.json is missing or invalid, so create a new plan below.
     } catch (IOException e) {
       throw AsamanException.badFile(
-          outputDirectory, "cannot be made", e, Hint.of("name another --output"));
+          outputDirectory,
+          "failed to create the directory",
+          e,
+          Hint.of("pass a writable directory with `--output`"));
     }
     BuildRequest request = commonOptions.createRequest(List.of(), RemoteServerOptions.NONE);
     SurveyPlan plan =

@@ -53,7 +53,7 @@ def repository(suite: str, debs: Path, packages: list[dict[str, Any]], pool: Pat
             name = Path(package["filename"]).name
             found = digest(shutil.copyfile(debs / name, pool / name))
             if found["sha256"] != package["sha256"]:
-                sys.exit(f"error: {debs / name} does not have the hash in its list; restore the file")
+                sys.exit(f"error: {debs / name} does not match its recorded hash, so restore the original file")
             print(ask("dpkg-deb", "-f", pool / name), file=index)
             print(f"Filename: ./{name}\nSize: {found['size']}\nSHA256: {found['sha256']}\n", file=index)
     # mmdebstrap looks for the essential packages by the name of the suite.
@@ -88,7 +88,7 @@ def install(suite: str, names: list[str], sources: str, epoch: int, work: Path) 
 
 def main(suite: str, output: str, include: str, minimal: str, debs: str, epoch: str) -> None:
     if not shutil.which("mmdebstrap"):
-        sys.exit("error: mmdebstrap not found; install it with apt-get install mmdebstrap")
+        sys.exit("error: mmdebstrap not found (install it with `apt-get install mmdebstrap`)")
     os.umask(0o022)
     tar = Path(output).absolute()
     kept = json.loads(beside(Path(debs).absolute(), ".debs", ".packages.json").read_text()) if debs else {}
@@ -123,14 +123,14 @@ def main(suite: str, output: str, include: str, minimal: str, debs: str, epoch: 
             (work / "list").replace(beside(tar, ".tar", ".packages.json"))
     print(f"{output}: {len(made['packages'])} packages, {made['size'] / 1e6:.1f} MB, sha256 {made['sha256']}")
     if debs and time == kept["source-date-epoch"] and made["sha256"] != kept["sha256"]:
-        sys.exit(f"warning: these packages gave sha256 {kept['sha256']} before; mmdebstrap, apt or asaman has changed")
+        sys.exit(f"warning: these packages produced sha256 {kept['sha256']} before\n  cause: mmdebstrap, apt or asaman has changed")
 
 
 if __name__ == "__main__":
     try:
         main(*sys.argv[1:])
     except subprocess.CalledProcessError:
-        sys.exit("error: no root was made; the lines above say why")
+        sys.exit("error: failed to create the root file system (see the output above)")
     except (OSError, ValueError, KeyError, TypeError) as error:
-        print(f"error: no root was made ({error}); check --output and --debs", file=sys.stderr)
+        print(f"error: failed to create the root file system with the given `--output` and `--debs`\n  cause: {error}", file=sys.stderr)
         sys.exit(2)
