@@ -38,12 +38,14 @@ public record ProjectSbom(
   public CycloneDxSbomGenerator describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
       throw AsamanException.badFile(
-          request.input(), "has no wheels of your own yet", Hint.of("run asaman sync"));
+          request.input(),
+          "no wheels have been built for this file yet",
+          request.syncHint("to build them, run", List.of()));
     }
     SyncPlan plan = Sync.plan(request, engine, listener);
     if (!plan.wheels().stream().allMatch(PlannedWheel::hasInstallerSettings)) {
       throw request.wouldChange(
-          request.lockFile(), List.of("the settings of your installer changed"));
+          request.lockFile(), List.of("the build settings of your package manager changed"));
     }
     List<SyncTarget> targets = targets(plan);
     SyncPlan complete = withAllWheels(plan);
@@ -78,7 +80,8 @@ public record ProjectSbom(
         "your wheels are only for Python "
             + String.join(", ", kind.minorVersions())
             + LinuxTargetPlatform.messageSuffix(kind.platforms()),
-        Hint.of("name one of these, or add the other with asaman sync"));
+        Hint.of("choose among these with `--python` and `--platform`"),
+        Hint.of("or first build the others, by passing the same options to `asaman sync`"));
     return plan.project().targets().stream()
         .filter(target -> pythons.isEmpty() || pythons.contains(target.key().python()))
         .filter(target -> platforms.isEmpty() || platforms.contains(target.key().platform()))
@@ -102,8 +105,9 @@ public record ProjectSbom(
     }
     throw AsamanException.outdated(
         plan.request().output(),
-        "lacks wheels of your lock",
+        "the wheels of some locked packages are missing",
         reasons,
-        Hint.of("run asaman sync, or name your wheelhouse with --wheels-from"));
+        plan.request().syncHint("to build them, run", List.of()),
+        Hint.of("if your team hosts its built wheels, pass that URL to `--wheels-from`"));
   }
 }

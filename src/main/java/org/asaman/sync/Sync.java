@@ -101,7 +101,8 @@ public record Sync(
     }
     try (FolderLock _ =
             FolderLock.acquire(
-                layout.root(), () -> listener.note("waiting for another run in this project"));
+                layout.root(),
+                () -> listener.note("waiting for another run in this project to finish"));
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
       SyncLog log = new SyncLog(memory, listener, changes, quiet);
@@ -123,7 +124,8 @@ public record Sync(
             && !LinuxTargetPlatform.BUILD_HOST.isCurrent()
             && (plan.project().needsNewLock() || !plan.hasAllWheels()),
         LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
-        WheelsToInstall.elsewhere(request.installer()));
+        WheelsToInstall.installPublishedHint(request.installer()),
+        LinuxTargetPlatform.BUILD_IN_CI_HINT);
     return plan;
   }
 

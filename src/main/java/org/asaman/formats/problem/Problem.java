@@ -230,11 +230,8 @@ public sealed interface Problem {
 
   /// All package failures of one run, reported together at the end.
   ///
-  /// @param summaryLines one line for each failed package
-  /// @param command the command to suggest running next; empty if none helps
-  record PackagesFailed(
-      List<Problem> problems, List<String> summaryLines, Optional<Hint.Command> command)
-      implements Problem {}
+  /// @param errors the messages to display for `problems`, with hints that cover the whole run
+  record PackagesFailed(List<Problem> problems, List<Message> errors) implements Problem {}
 
   /// Several problems, reported together.
   record Multiple(List<Problem> problems) implements Problem {}

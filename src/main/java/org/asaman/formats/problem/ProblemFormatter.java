@@ -54,14 +54,15 @@ public final class ProblemFormatter {
 
   /// Returns one message for each error that the problem contains.
   public static List<Message> messages(Problem problem) {
-    return flatten(problem).map(ProblemFormatter::message).toList();
+    return problem instanceof Problem.PackagesFailed failures
+        ? failures.errors().stream().map(ProblemFormatter::escape).toList()
+        : flatten(problem).map(ProblemFormatter::message).toList();
   }
 
   private static Stream<Problem> flatten(Problem problem) {
     return switch (problem) {
       case Problem.Multiple p -> p.problems().stream().flatMap(ProblemFormatter::flatten);
-      case Problem.PackagesFailed p ->
-          Stream.concat(p.problems().stream().flatMap(ProblemFormatter::flatten), Stream.of(p));
+      case Problem.PackagesFailed p -> p.problems().stream().flatMap(ProblemFormatter::flatten);
       case Problem.AtLine p ->
           flatten(p.problem()).map(cause -> new Problem.AtLine(p.file(), p.line(), cause));
       case Problem.BuildDependencyFailed p ->
@@ -175,10 +176,7 @@ public final class ProblemFormatter {
           formatNotFound(missing, Optional.of(file + ":" + line));
       case Problem.AtLine p -> formatUnescaped(p.problem()).at(p.file() + ":" + p.line());
       case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatUnescaped(p.problem()));
-      case Problem.PackagesFailed p ->
-          Message.of(pluralize(p.summaryLines().size(), "package") + " failed")
-              .withDetails(p.summaryLines())
-              .withHints(p.command().stream().toArray(Hint[]::new));
+      case Problem.PackagesFailed p -> p.errors().getFirst();
       case Problem.Multiple p -> formatUnescaped(p.problems().getFirst());
     };
   }

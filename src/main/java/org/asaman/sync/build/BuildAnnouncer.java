@@ -1,16 +1,18 @@
 package org.asaman.sync.build;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildDurationCache;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -25,9 +27,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.WheelFile;
 
-/// Says what a run will do, and names its long compilations before they start.
+/// Says when a sync starts to build, and names its long compilations before they start.
+///
+/// It does not count the builds. Whether a wheel is cached is known only after its sdist and build
+/// dependencies have been fetched.
 final class BuildAnnouncer implements ProgressListener {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
@@ -51,6 +55,7 @@ final class BuildAnnouncer implements ProgressListener {
   private final DiskCacheStore store;
   private final ProgressListener listener;
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean hasStartedBuilding = new AtomicBoolean();
 
   BuildAnnouncer(
       SyncPlan plan,
@@ -63,45 +68,20 @@ final class BuildAnnouncer implements ProgressListener {
     this.listener = listener;
   }
 
-  /// Prints how many packages are kept, fetched and built, if any wheel is missing.
+  /// Names the missing wheels that are known to compile slowly.
   void announce() throws InterruptedException {
-    Map<String, PlannedWheel> packages = new TreeMap<>();
-    plan.wheels()
-        .forEach(wheel ->
-            packages.merge(
-                wheel.subject(), wheel, (first, second) -> first.isMissing() ? first : second));
-    if (packages.values().stream().noneMatch(PlannedWheel::isMissing)) {
-      return;
-    }
-    List<PlannedWheel> built =
-        packages.values().stream()
-            .filter(planned -> planned.action() == PlannedWheel.Action.BUILD)
+    List<PlannedWheel> buildable =
+        plan.wheels(PlannedWheel.Action.BUILD).stream()
+            .filter(planned -> !planned.line().listsOnlyWheels())
+            .sorted(Comparator.comparing(PlannedWheel::subject))
             .toList();
+    // This also loads, concurrently, the index pages that the builds need.
     List<PlannedWheel> compiled =
         ParallelTasks.mapIo(
-                built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+                buildable, planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
             .toList();
-    long published =
-        packages.values().stream()
-            .filter(planned -> planned.action() == PlannedWheel.Action.DOWNLOAD)
-            .count();
-    long fetched =
-        packages.values().stream()
-            .filter(planned ->
-                !planned.isMissing() && planned.chosenWheel().origin() != WheelFile.Origin.KEPT)
-            .count();
-    listener.onEvent(
-        new ProgressEvent.Overview(
-            "%s: keeping %d%s, building %d (%d compiled)%s"
-                .formatted(
-                    ProblemFormatter.pluralize(packages.size(), "package"),
-                    packages.size() - built.size() - published - fetched,
-                    fetched == 0 ? "" : ", fetched " + fetched,
-                    built.size(),
-                    compiled.size(),
-                    published == 0 ? "" : ", taking " + published + " as published")));
     announceLong(
         compiled.stream()
             .filter(planned -> store.findValue(finished(planned)).isEmpty())
@@ -131,11 +111,15 @@ final class BuildAnnouncer implements ProgressListener {
     return Digest.ofUtf8("long build 1\n" + wheel.subject() + "\n" + wheel.target().key());
   }
 
-  /// Warns the user when a build starts that is expected to take long.
+  /// Announces the first build, and each build that is expected to take long.
   @Override
   public void onEvent(ProgressEvent event) {
     if (event instanceof ProgressEvent.LongBuild(Release release)) {
       announceLong(List.of(release.name()));
+    } else if (event instanceof ProgressEvent.Phase(_, String phase)
+        && phase.equals(BuildActionExecutor.BUILD_PHASE)
+        && !hasStartedBuilding.getAndSet(true)) {
+      listener.onEvent(new ProgressEvent.Overview("building wheels from source"));
     }
   }
 
@@ -157,12 +141,13 @@ final class BuildAnnouncer implements ProgressListener {
                 + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
                 + " may take "
                 + expectedTime(names)
-                + (plan.request().locked() ? "" : ", once for the whole team"));
+                + ", unless already cached");
     listener.note(
         option.isEmpty()
             ? message
             : message.withHints(
-                Hint.snippet("to take published wheels instead, press Ctrl-C and add", option)));
+                Hint.snippet(
+                    "to use published wheels instead, press Ctrl-C and rerun with", option)));
   }
 
   /// Goes by the last builds here, or else by the known processor time.

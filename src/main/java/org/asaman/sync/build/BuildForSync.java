@@ -54,7 +54,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
     if (!lock.isFor(python)) {
       throw AsamanException.staleLock(
           file,
-          "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
+          "it is for " + lock.interpreter() + ", but this is " + LockedInterpreter.of(python));
     }
     lock.pythonMismatchWarning(file.path(), python).ifPresent(log::warn);
     return new SingleTargetBuildPlan.ToCache(plan.finished(target));

@@ -102,7 +102,8 @@ final class FailedBuildFixer {
                         Optional.of(ProjectName.of(wheel.name())),
                         new Problem.BuildFailed(
                             wheel.subject(),
-                            Message.of("does not load: " + load.reason()),
+                            Message.of("the built wheel cannot be imported")
+                                .withCause(load.reason()),
                             List.of(),
                             "",
                             load.advice()),
@@ -140,13 +141,15 @@ final class FailedBuildFixer {
                   advice -> !adviceSoFar.contains(advice) && adviceSoFar.size() < MOST_ATTEMPTS);
       if (next.isPresent()) {
         adviceSoFar.add(next.get());
-        log.note(failed.subject() + ": trying again, as " + next.get().reason());
+        log.note(
+            Message.of(failed.subject() + ": trying again with adjusted build settings")
+                .withCause(next.get().reason()));
         return;
       }
       givenUp.put(name, failed);
       tried.remove(name);
       if (!adviceSoFar.isEmpty() && !failed.problem().isTransient()) {
-        log.note(failed.subject() + ": that was not enough, so its settings stay as they are");
+        log.note(failed.subject() + ": `--fix` did not help, so its settings are unchanged");
       }
     });
   }

@@ -1,25 +1,27 @@
 package org.asaman.sync.build;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.read.SyncRequest;
 
-/// The error of a failed sync: one line for each failure, and a suggested command.
+/// The error of a failed sync: each failure once, and one suggested command for all.
 ///
 /// @param failedOn the first target for which each package failed
 record FailureSummary(
@@ -27,59 +29,115 @@ record FailureSummary(
     List<String> commandLine,
     PublishedWheelFinder publishedWheels,
     Map<ProjectName, PythonBuildTarget> failedOn) {
-  private static final int LONGEST_CAUSE = 100;
+  private static final int MAX_NAMED_PACKAGES = 4;
   private static final String FIX = "--fix";
 
   AsamanException of(List<PackageBuildOutcome.Failed> all) {
-    Map<String, PackageBuildOutcome.Failed> failures = new TreeMap<>();
-    all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
-    List<Problem> problems =
-        all.stream().map(PackageBuildOutcome.Failed::problem).distinct().toList();
-    List<String> lines = new ArrayList<>();
-    Set<OnlyBinaryOptionValue> published = new TreeSet<>();
-    boolean fix = false;
-    boolean retry = false;
-    for (PackageBuildOutcome.Failed failed : failures.values()) {
-      Optional<SuggestedBuildSettings> advice =
-          FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
-      Optional<OnlyBinaryOptionValue> unbuildable =
-          failed
-              .project()
-              .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
-              .map(name ->
-                  publishedWheels.toAvoid(
-                      name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
-              .filter(publishedWheels::isBuilt);
-      Optional<OnlyBinaryOptionValue> taken = unbuildable.filter(publishedWheels::fits);
-      taken.ifPresent(published::add);
-      fix |= advice.isPresent();
-      retry |=
-          failed.problem().rootCause() instanceof Problem.IndexFailed
-              || failed.problem().rootCause() instanceof Problem.RemoteFailed;
-      lines.add(
-          failed.subject()
-              + ": "
-              + advice.map(SuggestedBuildSettings::reason).orElseGet(() -> cause(failed))
-              + (unbuildable.filter(publishedWheels::lacksWheel).isPresent()
-                  ? "; no published wheel fits"
-                  : ""));
+    List<PackageBuildOutcome.Failed> failures =
+        all.stream().sorted(Comparator.comparing(PackageBuildOutcome.Failed::subject)).toList();
+    // Packages can share one problem, such as a build dependency that fails.
+    Map<Problem, List<PackageBuildOutcome.Failed>> failuresByProblem =
+        failures.stream()
+            .collect(
+                Collectors.groupingBy(
+                    PackageBuildOutcome.Failed::problem, LinkedHashMap::new, Collectors.toList()));
+    List<Message> errors = new ArrayList<>();
+    failuresByProblem.forEach((problem, affected) ->
+        ProblemFormatter.messages(problem)
+            .forEach(error -> errors.add(adaptHints(error, affected))));
+    List<String> subjects =
+        failures.stream().map(PackageBuildOutcome.Failed::subject).distinct().toList();
+    if (subjects.size() > 1) {
+      errors.add(
+          Message.of(
+              subjects.size()
+                  + " packages failed: "
+                  + ProblemFormatter.abbreviateList(subjects, MAX_NAMED_PACKAGES)));
+    }
+    nextCommand(failures).ifPresent(command -> errors.add(errors.removeLast().withHints(command)));
+    return new AsamanException(
+        new Problem.PackagesFailed(List.copyOf(failuresByProblem.keySet()), errors));
+  }
+
+  /// Removes the hints that [#nextCommand] replaces, and those that are known not to work.
+  private Message adaptHints(Message error, List<PackageBuildOutcome.Failed> affected) {
+    List<Hint> hints = new ArrayList<>(error.hints());
+    Set<String> details = new TreeSet<>();
+    for (PackageBuildOutcome.Failed failure : affected) {
+      if (isFixable(failure)) {
+        hints.removeIf(Hint.Snippet.class::isInstance);
+      }
+      onlyBinaryEntry(failure)
+          .ifPresent(entry -> {
+            boolean lacksWheel = publishedWheels.lacksWheel(entry);
+            if (lacksWheel || publishedWheels.fits(entry)) {
+              hints.remove(SdistFinder.onlyBinaryHint(entry.name().value()));
+            }
+            if (lacksWheel) {
+              details.add(failure.subject() + " has no compatible published wheel to use instead");
+            }
+          });
+    }
+    if (hints.isEmpty() && !details.isEmpty()) {
+      hints.add(Hint.of("lock another version of the package, or use another Python version"));
+    }
+    return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
+  }
+
+  /// Returns one command that addresses as many of the failures as possible.
+  private Optional<Hint> nextCommand(List<PackageBuildOutcome.Failed> failures) {
+    boolean hasFix = failures.stream().anyMatch(this::isFixable);
+    List<OnlyBinaryOptionValue> onlyBinary =
+        failures.stream()
+            .flatMap(failure -> onlyBinaryEntry(failure).stream())
+            .filter(publishedWheels::fits)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!hasFix && onlyBinary.isEmpty()) {
+      boolean hasServerFailure =
+          failures.stream()
+              .map(failure -> failure.problem().rootCause())
+              .anyMatch(cause ->
+                  cause instanceof Problem.IndexFailed || cause instanceof Problem.RemoteFailed);
+      return hasServerFailure
+          ? Optional.of(Hint.command("to try again, run", commandLine))
+          : Optional.empty();
+    }
+    List<String> purposes = new ArrayList<>();
+    List<String> options = new ArrayList<>();
+    if (hasFix) {
+      purposes.add("let asaman fix the build settings");
+      options.add(FIX);
+    }
+    if (!onlyBinary.isEmpty()) {
+      purposes.add(
+          "use the published wheel"
+              + (onlyBinary.size() == 1 ? "" : "s")
+              + (hasFix ? "" : " instead"));
+      OnlyBinaryOptionValue.formatOptions(onlyBinary)
+          .forEach(option -> options.addAll(List.of(option.split(" ", 2))));
     }
     List<String> command = new ArrayList<>(commandLine);
-    if (fix || !published.isEmpty()) {
-      command.removeAll(List.of("--locked", FIX));
-      List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
-      OnlyBinaryOptionValue.formatOptions(List.copyOf(published))
-          .forEach(option -> added.addAll(List.of(option.split(" ", 2))));
-      command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
-    }
+    command.removeAll(List.of("--locked", FIX));
+    command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);
+    return Optional.of(Hint.command("to " + String.join(" and ", purposes) + ", run", command));
+  }
 
-    return new AsamanException(
-        new Problem.PackagesFailed(
-            problems,
-            lines,
-            fix || retry || !published.isEmpty()
-                ? Optional.of(new Hint.Command("to go on, run", command))
-                : Optional.empty()));
+  private boolean isFixable(PackageBuildOutcome.Failed failure) {
+    return request.mode() != SyncRequest.Mode.FIX
+        && FailedBuildFixer.adviceFor(failure).isPresent();
+  }
+
+  /// Returns the `only-binary` entry that avoids the failed build, unless `--fix` may repair it.
+  private Optional<OnlyBinaryOptionValue> onlyBinaryEntry(PackageBuildOutcome.Failed failure) {
+    return failure
+        .project()
+        .filter(_ -> !isFixable(failure) && isBuildProblem(failure.problem()))
+        .map(name ->
+            publishedWheels.toAvoid(
+                name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
+        .filter(publishedWheels::isBuilt);
   }
 
   /// Whether `--only-binary` is a safe suggestion for this error. It never is after a hash
@@ -95,21 +153,5 @@ record FailureSummary(
       case Problem.UnresolvedBuildRequirements tools -> !tools.indexUnreachable();
       default -> false;
     };
-  }
-
-  private static String cause(PackageBuildOutcome.Failed failed) {
-    Problem problem = failed.problem().rootCause();
-    String text =
-        switch (problem) {
-          case Problem.BuildFailed build when build.logExcerpt().isEmpty() ->
-              build.message().withoutHints().oneLine();
-          case Problem.BuildFailed build when build.message().causes().isEmpty() ->
-              build.message().summary() + ": " + build.logExcerpt().getLast().strip();
-          case Problem.BuildFailed build -> build.message().causes().getLast();
-          case Problem.NotFound missing when missing.isMissingSdist() ->
-              "no " + Problem.NotFound.SDIST;
-          default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");
-        };
-    return DisplayTextSanitizer.truncate(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
   }
 }

@@ -19,6 +19,8 @@ import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
@@ -94,23 +96,29 @@ public final class FetchStep {
             downloads.stream().flatMap(download -> download.wheel().stream()).toList(), _ -> true);
 
     List<String> toBuild = fetched.subjects(PlannedWheel.Action.BUILD);
-    List<String> reasons =
+    List<Message> reasons =
         reasons(
             downloads.stream()
                 .filter(download -> toBuild.contains(download.planned().subject()))
                 .toList());
     List<String> unlisted = new ArrayList<>(toBuild);
     unlisted.removeAll(wanted.values().stream().map(PlannedWheel::subject).toList());
-    List<String> details = new ArrayList<>(reasons);
+    List<String> details = new ArrayList<>(reasons.stream().map(Message::summary).toList());
     if (!unlisted.isEmpty() && !wheelhouses.isEmpty()) {
       details.add(
           ProblemFormatter.abbreviateList(unlisted, PlanRestrictions.MOST_NAMED)
               + ": "
               + request.verifiedFile()
-              + " has no hash for the present lock and settings");
+              + " has no hash for the current build lock and settings");
     }
-    PlanRestrictions.requireMayBuild(request, toBuild, details);
-    reasons.forEach(reason -> listener.note("building " + reason));
+    PlanRestrictions.requireMayBuild(
+        request,
+        toBuild,
+        details,
+        reasons.stream().flatMap(reason -> reason.hints().stream()).toArray(Hint[]::new));
+    reasons.forEach(reason ->
+        listener.note(
+            Message.of("cannot fetch some wheels, so building them instead").withCause(reason)));
     return fetched;
   }
 
@@ -156,7 +164,7 @@ public final class FetchStep {
   }
 
   /// Returns messages that explain why the wheelhouses did not supply these wheels.
-  private static List<String> reasons(List<Download> downloads) {
+  private static List<Message> reasons(List<Download> downloads) {
     Map<Miss, Set<String>> subjects = new LinkedHashMap<>();
     for (Download download : downloads) {
       download
@@ -168,25 +176,27 @@ public final class FetchStep {
     }
     return subjects.entrySet().stream()
         .map(entry ->
-            ProblemFormatter.abbreviateList(
-                    List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
-                + ": "
-                + text(entry.getKey()))
+            describe(entry.getKey())
+                .at(
+                    ProblemFormatter.abbreviateList(
+                        List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)))
         .toList();
   }
 
-  private static String text(Miss miss) {
+  private static Message describe(Miss miss) {
     WheelhouseClient.Miss cause = miss.wheelhouse().refineMiss(miss.cause());
     String where = miss.wheelhouse() + (cause.detail().isEmpty() ? "" : ": " + cause.detail());
     return switch (cause.reason()) {
-      case ABSENT -> "absent from " + where;
+      case ABSENT -> Message.of("not found in " + where);
       case ABSENT_OR_HIDDEN ->
-          "missing from "
-              + where
-              + ", or hidden without a login (status 404); upload the wheels, or check the address and its login";
-      case HASH_MISMATCH -> "another hash in " + where;
-      case UNAUTHORIZED -> "no login for " + where;
-      case REQUEST_FAILED -> "no answer from " + where;
+          Message.of(
+              "not found in " + where + " (status 404)",
+              Hint.of("upload the wheels, or check the URL and whether it needs credentials"));
+      case HASH_MISMATCH ->
+          Message.of(
+              "hash mismatch in " + where, Hint.of("find out who uploaded the differing wheels"));
+      case UNAUTHORIZED -> Message.of("missing or rejected credentials for " + where);
+      case REQUEST_FAILED -> Message.of("failed to download from " + where);
     };
   }
 }

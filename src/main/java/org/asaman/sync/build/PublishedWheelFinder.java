@@ -115,10 +115,12 @@ final class PublishedWheelFinder {
     for (OnlyBinaryOptionValue name : added) {
       throwUsageIf(
           !widened(name).equals(name),
-          "the published wheel of "
-              + name.name()
-              + (name.python().isPresent() ? " fits other Pythons too" : " fits every platform"),
-          Hint.of("take it for all of them with --only-binary " + name.name()));
+          "cannot limit `--only-binary` to '"
+              + name
+              + "', as the wheel also matches other "
+              + (name.python().isPresent() ? "Pythons" : "platforms"),
+          Hint.of(
+              "to use the published wheel everywhere, pass `--only-binary " + name.name() + "`"));
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
             && publishedFor(planned.line())
@@ -126,9 +128,9 @@ final class PublishedWheelFinder {
                     all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
           throw AsamanException.notFound(
-              "a wheel of " + planned.subject() + " for Python " + planned.target().key(),
+              "a published wheel of " + planned.subject() + " for Python " + planned.target().key(),
               "for " + plan.request().input(),
-              Hint.of("take " + name + " out of --only-binary"));
+              Hint.of("to build it from source, remove " + name + " from `--only-binary`"));
         }
       }
     }

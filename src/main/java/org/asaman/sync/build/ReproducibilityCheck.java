@@ -1,16 +1,20 @@
 package org.asaman.sync.build;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
@@ -33,22 +37,34 @@ final class ReproducibilityCheck {
           && !plan.changesBuildTag(planned)
           && hasSameInputs(plan.project(), planned, wheel)) {
         Release release = planned.lockedRelease();
-        Problem problem =
-            new Problem.BadWheel(
-                wheel.fileName(),
-                "",
-                "has the hash %s here, and %s lists another for the same inputs; see who changed that file, or look for the cause with asaman stress %s; to take this wheel, delete the lines of %s there"
-                    .formatted(
-                        wheel.hash(),
-                        plan.request().verifiedFile(),
-                        plan.request().input(),
-                        release.name()));
+        Problem problem = hashMismatch(wheel, plan.request());
         failures.add(
             new PackageBuildOutcome.Failed(
                 release.displayName(), Optional.of(release.name()), problem, Duration.ZERO));
       }
     }
     return failures;
+  }
+
+  private static Problem hashMismatch(WheelFile wheel, SyncRequest request) {
+    Path file = request.verifiedFile();
+    Message message =
+        Message.of("the rebuilt wheel has an unexpected hash")
+            .withCause(file + " lists another hash for the same inputs")
+            .withDetail("built here: " + wheel.hash())
+            .withHints(
+                Hint.of("check who last changed " + file),
+                Hint.command(
+                    "to test whether the build is reproducible, run",
+                    "asaman",
+                    "stress",
+                    request.input()),
+                Hint.of(
+                    "to accept this wheel, delete the lines of "
+                        + wheel.name().name()
+                        + " in "
+                        + file));
+    return new Problem.Outdated(wheel.fileName(), message, List.of());
   }
 
   /// Whether the new wheel has the same sdist, build tools and settings as the one it replaces.

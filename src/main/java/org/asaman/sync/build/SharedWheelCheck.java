@@ -71,12 +71,11 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
                 Optional.of(wheel.name().name()),
                 new Problem.BadFile(
                     wheel.fileName(),
-                    "has the module "
-                        + DisplayTextSanitizer.escape(path)
-                        + ", which Python "
+                    "Python "
                         + python
-                        + " cannot find",
-                    Hint.of("run asaman sync without --locked")),
+                        + " cannot find the module "
+                        + DisplayTextSanitizer.escape(path),
+                    Hint.of("to rebuild the wheel, run `asaman sync` without `--locked`")),
                 Duration.ZERO));
   }
 

@@ -8,6 +8,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.Message;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -57,8 +58,11 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
       new WriteStep(engine, log).writeLock(results.plan());
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
       log.note(
-          unloadable.getFirst().subject()
-              + " does not load in every Python, so the oldest one builds first from now on");
+          Message.of("reordering your Python versions, so that the oldest one builds first")
+              .withCause(
+                  "the wheel of "
+                      + unloadable.getFirst().subject()
+                      + " cannot be imported in all of them"));
       return build(
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);

@@ -12,8 +12,9 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.SyncedWheelsToVerify;
 import org.asaman.proof.result.ResultAndFindingFormatter;
@@ -65,8 +66,8 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
           .forEach(this::warn);
     } catch (AsamanException e) {
       log.warn(
-          "the published wheels are not compared with their sdists: "
-              + ProblemFormatter.oneLine(e.problem()));
+          Message.of("failed to compare the published wheels with their sdists")
+              .withCause(ProblemFormatter.message(e.problem())));
     }
   }
 
@@ -78,15 +79,18 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
             .toList();
     if (decided.wheelDecision().fails()
         && (!findings.isEmpty() || result.matchLevel() == WheelMatchLevel.UNKNOWN)) {
+      String subject = result.artifact().displayName();
+      Message warning =
+          findings.isEmpty()
+              ? Message.of(
+                      "failed to compare the published wheel of " + subject + " with its sdist")
+                  .withCause(result.summary())
+              : Message.of("the published wheel of " + subject + " differs from its sdist")
+                  .withCause(ResultAndFindingFormatter.summarizeWorstFinding(findings));
       log.warn(
-          "%s: %s; to see more, run asaman verify --quick %s"
-              .formatted(
-                  result.artifact().displayName(),
-                  findings.isEmpty()
-                      ? "its published wheel is not compared: " + result.summary()
-                      : "in its published wheel, "
-                          + ResultAndFindingFormatter.summarizeWorstFinding(findings),
-                  ShellQuoter.quote(result.artifact().displayName().replace(" ", "=="))));
+          warning.withHints(
+              Hint.command(
+                  "for details, run", "asaman", "verify", "--quick", subject.replace(" ", "=="))));
     }
   }
 }

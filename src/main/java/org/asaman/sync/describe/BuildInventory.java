@@ -19,6 +19,8 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -91,9 +93,11 @@ public record BuildInventory(
         }
         // A sync would delete the wheels that the user asks about, so search them now.
         listener.warn(
-            "the project needs a sync, so the answer for "
-                + output.folder()
-                + " comes from unverified build records");
+            Message.of(
+                    "the results for "
+                        + output.folder()
+                        + " come from unverified build records (*.whl.json)")
+                .withCause("the project has changed since the last `asaman sync`"));
         outdated.add(e.problem());
         files.addAll(content);
       }
@@ -119,9 +123,11 @@ public record BuildInventory(
             .toList();
     if (!names.isEmpty()) {
       listener.warn(
-          "not searched, as no verified file lists them: "
-              + ProblemFormatter.abbreviateList(names, 5)
-              + "; to search them, copy the folder out of the project, and name the copy");
+          Message.of("some wheels were not searched, because no verified-*.txt lists them")
+              .withDetail(ProblemFormatter.abbreviateList(names, 5))
+              .withHints(
+                  Hint.of(
+                      "to search them, pass a copy of the directory from outside the project")));
     }
   }
 

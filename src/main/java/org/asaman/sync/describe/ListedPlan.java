@@ -43,7 +43,8 @@ public final class ListedPlan {
     List<String> outdated =
         plan.wheels().stream()
             .filter(planned -> planned.isMissing() && plan.fetchable(planned).isEmpty())
-            .map(planned -> planned.subject() + " has no hash for the present lock and settings")
+            .map(planned ->
+                planned.subject() + " has no hash for the current build lock and settings")
             .distinct()
             .toList();
     if (!outdated.isEmpty()) {

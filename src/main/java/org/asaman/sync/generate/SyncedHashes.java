@@ -66,9 +66,9 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     return GeneratedFiles.wheels(
             plan,
             Hint.of(
-                "only a file with a hash of "
+                "run `asaman sync` to get the wheels whose hashes "
                     + plan.request().verifiedFile()
-                    + " counts; run asaman sync"))
+                    + " lists"))
         .without(absent::contains)
         .filter((release, wheel) ->
             environment

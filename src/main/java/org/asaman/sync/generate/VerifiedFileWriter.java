@@ -83,8 +83,9 @@ public record VerifiedFileWriter(
         return new Generated(path, content); // Writing it again would lose the notes of the sync.
       }
       listener.warn(
-          path
-              + " no longer fits your settings; run asaman sync, and write a part to another file with -o");
+          path + " is being overwritten, and will no longer match your sync settings",
+          Hint.command("to restore it, run", "asaman", "sync", input),
+          Hint.of("to export only some packages, pass `-o` with another file name"));
     }
     OutputFormat.write(path, text);
     return new Generated(path, content);
@@ -168,14 +169,19 @@ public record VerifiedFileWriter(
       Function<MarkerEnvironment, AvailableWheelInventory> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(
-          wheels.get(), "not found", Hint.of("name the folder of your wheels"));
+          wheels.get(),
+          "the directory was not found",
+          Hint.of("pass the directory that holds your wheels to `--wheels`"));
     }
     skipped.stream()
         .filter(name ->
             targets.stream()
                 .flatMap(target -> target.file().lines().stream())
                 .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
-        .forEach(name -> listener.warn("--skip " + name + ": no line has this project"));
+        .forEach(name ->
+            listener.warn(
+                "`--skip " + name + "` matches no requirement",
+                Hint.of("check the spelling of the package name")));
     List<VerifiedFile> files = new ArrayList<>();
     for (Selected target : targets) {
       // The wheel of 2+cpu must not stand for the version 2 of another extra.
@@ -205,15 +211,16 @@ public record VerifiedFileWriter(
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(
-                    "--quorum needs builders that you trust",
-                    Hint.of("name them in [tool.asaman.trust]")));
+                    "`--quorum` needs trusted builders, but none is configured", addBuilderHint()));
     throwUsageIf(
         count < 1 || count > trust.builders().size(),
-        "--quorum "
+        "`--quorum "
             + count
-            + " cannot be met: you trust "
-            + ProblemFormatter.pluralize(trust.builders().size(), "builder"),
-        Hint.of("add others to [tool.asaman.trust]; a build here does not count"));
+            + "` cannot be met: you trust "
+            + ProblemFormatter.pluralize(trust.builders().size(), "builder")
+            + ", and local builds do not count",
+        Hint.of("pass a number from 1 to " + trust.builders().size()),
+        addBuilderHint());
     return new TrustedBuilderVoteCollector(
         trust.withQuorum(count),
         WheelMatchLevel.MATCH,
@@ -223,19 +230,29 @@ public record VerifiedFileWriter(
         listener);
   }
 
+  private static Hint addBuilderHint() {
+    return Hint.snippet(
+        "to trust the signed results of a builder, add its details to pyproject.toml",
+        List.of(
+            "[[tool.asaman.trust.builder]]",
+            "name = \"example-lab\"",
+            "key = \"PUBLIC-KEY\"",
+            "evidence = \"https://evidence.example.org/\""));
+  }
+
   private Path path(RequirementsFile input) {
     Path path = output.orElseGet(() -> format.beside(input.path()));
     String name = String.valueOf(path.getFileName());
     // Installers recognise a pylock.toml by its name alone.
     throwUsageIf(
         format == OutputFormat.PYLOCK && !OutputFormat.PYLOCK_NAME.matcher(name).matches(),
-        "'" + name + "' is not the name of a pylock.toml",
+        "'" + name + "' is not a valid name for a pylock.toml file",
         Hint.of("name it pylock.toml or pylock.NAME.toml"));
     Path absolute = path.toAbsolutePath().normalize();
     throwUsageIf(
         input.files().stream().anyMatch(file -> file.toAbsolutePath().normalize().equals(absolute)),
-        path + " is one of the files to be read",
-        Hint.of("name another with -o"));
+        "refusing to overwrite the input file " + path,
+        Hint.of("pass another output file to `-o`"));
     return path;
   }
 }

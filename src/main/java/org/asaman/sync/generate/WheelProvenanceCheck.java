@@ -20,6 +20,7 @@ import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -101,12 +102,11 @@ public final class WheelProvenanceCheck {
             .orElseThrow();
     if (lock.get().isPresent() && expected.line().isEmpty()) {
       return Optional.of(
-          new Problem.BadWheel(
+          new Problem.Outdated(
               wheel.toString(),
-              "",
-              "is not the version in "
-                  + BuildLockFile.pathFor(input.path())
-                  + "; delete it, and run asaman build"));
+              "this is not the version in " + BuildLockFile.pathFor(input.path()),
+              List.of(),
+              Hint.command("delete the wheel, then run", "asaman", "build", "-r", input.path())));
     }
     return expected
         .toProblem(wheel, expected.findMismatches(record.inputs()))

@@ -100,7 +100,10 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
       RecursiveDeleter.delete(path);
     } catch (IOException e) {
       throw AsamanException.badFile(
-          path, "is outdated, and cannot be removed", e, Hint.of("delete it"));
+          path,
+          "failed to remove this leftover of an earlier install",
+          e,
+          Hint.of("delete it yourself"));
     }
   }
 }

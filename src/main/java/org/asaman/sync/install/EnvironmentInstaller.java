@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.OutputAsInputGuard;
@@ -26,6 +27,7 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -36,6 +38,8 @@ import org.asaman.sync.read.WheelFile;
 /// Creates the virtual environment, and installs and removes its packages with the bundled uv.
 record EnvironmentInstaller(
     SharedBuildResources host, ProjectEnvironment environment, PythonInterpreter python) {
+  static final Hint RETRY_HINT = Hint.of("fix the error above, then run `asaman sync` again");
+
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
   private static final List<String> UV_INDEX_VARIABLES =
@@ -49,7 +53,7 @@ record EnvironmentInstaller(
     String binary = python.binary().toString();
     String folder = environment.folder().toAbsolutePath().toString();
     runUvOffline(
-        "cannot be made",
+        "failed to create the virtual environment",
         List.of("venv", "--allow-existing", "--no-project", "--python", binary, folder),
         "");
   }
@@ -64,21 +68,25 @@ record EnvironmentInstaller(
           .filter(INTERPRETER_FILE.asMatchPredicate())
           .findFirst()
           .ifPresent(member -> {
-            throw new AsamanException(
-                new Problem.BadWheel(
-                    wheel.file().toString(),
-                    member,
-                    "would replace the environment's Python; find out who added it"));
+            throw AsamanException.outdated(
+                wheel.file(),
+                "the wheel would replace the environment's Python",
+                List.of(member),
+                Hint.of("do not install the wheel, and find out who added this file to it"));
           });
       try {
         Files.copy(wheel.file(), findLinks.resolve(wheel.fileName()));
       } catch (IOException e) {
-        throw AsamanException.badFile(wheel.file(), "cannot be copied into the cache", e);
+        throw AsamanException.badFile(
+            wheel.file(),
+            "failed to copy the wheel into the cache",
+            e,
+            DiskCacheStore.ioErrorHints());
       }
       lines.append(wheel.release() + " --hash=" + wheel.hash() + "\n");
     }
     runUvOffline(
-        "installing the wheels failed",
+        "failed to install the wheels",
         pipCommand(
             "install",
             Stream.of(
@@ -98,7 +106,7 @@ record EnvironmentInstaller(
       return;
     }
     runUvOffline(
-        "uninstalling failed",
+        "failed to uninstall packages",
         pipCommand("uninstall", releases.stream().map(release -> release.name().value())),
         "");
   }
@@ -144,8 +152,8 @@ record EnvironmentInstaller(
             ? Hint.of(
                 "install "
                     + rootInstaller.get().name()
-                    + ", which may know your project better, or add --no-install-project")
-            : Hint.of("correct that, and run asaman sync again");
+                    + " so that it can install the project, or pass `--no-install-project`")
+            : RETRY_HINT;
     List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
@@ -159,7 +167,7 @@ record EnvironmentInstaller(
               request.root(),
               ""),
           environment.folder(),
-          "installing your project failed",
+          "failed to install your project",
           hint);
     }
     // Install editable projects in one batch, and others one by one with a clean build folder.
@@ -184,7 +192,7 @@ record EnvironmentInstaller(
       requireSuccess(
           run(host.uv(), pipCommand("install", arguments.stream()), batchEnv, request.root(), ""),
           environment.folder(),
-          "installing your project failed",
+          "failed to install your project",
           hint);
     }
   }
@@ -196,7 +204,9 @@ record EnvironmentInstaller(
     Path file = folder.resolve("extra.cfg");
     String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
     ExceptionTranslator.write(
-        file, Hint.of("choose another --cache-dir"), () -> Files.writeString(file, text));
+        file,
+        Hint.of("pass a writable directory to `--cache-dir`"),
+        () -> Files.writeString(file, text));
     return file;
   }
 
@@ -253,7 +263,8 @@ record EnvironmentInstaller(
           run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
           environment.folder(),
           failure,
-          Hint.of("correct that or delete it, and run asaman sync again"));
+          RETRY_HINT,
+          Hint.of("if the virtual environment is damaged, delete it first"));
     } finally {
       host.store().deleteTempFolderAsync(home);
     }
@@ -264,12 +275,11 @@ record EnvironmentInstaller(
     if (result.exitCode() != 0) {
       List<String> lines = result.stderr().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(
-          new Problem.BuildFailed(
+          new Problem.BadTool(
               subject.toString(),
-              failure,
-              lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size()),
-              "",
-              hints));
+              Message.of(failure, hints)
+                  .withOutput(
+                      lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size()))));
     }
   }
 
@@ -290,7 +300,9 @@ record EnvironmentInstaller(
     } catch (IOException | TimeoutException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              program.toString(), "failed (" + e.getMessage() + ")", Hint.of("install it again")),
+              program.toString(),
+              Message.of("failed to run this program", Hint.of("reinstall it"))
+                  .withCause(String.valueOf(e.getMessage()))),
           e);
     }
   }

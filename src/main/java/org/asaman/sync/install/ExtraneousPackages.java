@@ -20,6 +20,8 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
@@ -118,7 +120,7 @@ final class ExtraneousPackages {
   /// whose requirements conflict with an installed version.
   List<ProgressEvent> warnings(VirtualEnvironment environment, List<Release> others) {
     List<String> outdated = new ArrayList<>();
-    List<ProgressEvent> warnings = new ArrayList<>();
+    List<String> conflicts = new ArrayList<>();
     for (Release release : others) {
       if (!isTool(release)
           && !locked.get().lockedVersions(release.name()).isEmpty()
@@ -129,28 +131,41 @@ final class ExtraneousPackages {
           for (Release installed : environment.releases()) {
             if (installed.name().equals(needed.name())
                 && !needed.specifier().contains(installed.version())) {
-              warnings.add(
-                  new ProgressEvent.Warning(
-                      "%s needs %s%s, and %s has %s; update or uninstall it"
-                          .formatted(
-                              release.displayName(),
-                              needed.name(),
-                              needed.specifier(),
-                              environment.root(),
-                              installed.version())));
+              conflicts.add(
+                  "%s needs %s%s, but %s is installed"
+                      .formatted(
+                          release.displayName(),
+                          needed.name(),
+                          needed.specifier(),
+                          installed.version()));
             }
           }
         }
       }
     }
+    List<ProgressEvent> warnings = new ArrayList<>();
+    if (!conflicts.isEmpty()) {
+      warnings.add(
+          new ProgressEvent.Warning(
+              Message.of("packages in " + environment.root() + " have unmet requirements")
+                  .withDetails(conflicts)
+                  .withHints(
+                      Hint.of("update or uninstall the packages that need other versions"))));
+    }
     if (!outdated.isEmpty()) {
       warnings.add(
           new ProgressEvent.Warning(
-              "outdated in %s: %s; asaman does not build that part of your lock, so update it with %s"
-                  .formatted(
-                      environment.root(),
-                      ProblemFormatter.abbreviateList(outdated, 5),
-                      tool.lockAdapter().installWithoutRemovalCommand())));
+              Message.of(
+                      "packages are outdated in "
+                          + environment.root()
+                          + ": "
+                          + ProblemFormatter.abbreviateList(outdated, 5))
+                  .withCause("they belong to a group, extra or file that this sync does not build")
+                  .withHints(
+                      Hint.of(
+                          "update them with `"
+                              + tool.lockAdapter().installWithoutRemovalCommand()
+                              + "`"))));
     }
     return warnings;
   }

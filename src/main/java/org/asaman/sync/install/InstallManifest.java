@@ -145,7 +145,7 @@ final class InstallManifest {
     }
     ExceptionTranslator.write(
         file,
-        Hint.of("check its folder's permissions"),
+        Hint.of("check the permissions of its directory"),
         () -> AtomicFile.writeWorldReadable(file, out -> out.write(text.getBytes(UTF_8))));
     saved = text;
   }

@@ -19,6 +19,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
@@ -273,7 +274,10 @@ public final class InstallStep {
         .configProblem()
         .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME) + " " + reason)
         .ifPresent(
-            drift.hasKnownInterpreter() ? line -> planner.listener().warn(line) : errors::add);
+            drift.hasKnownInterpreter()
+                ? line ->
+                    log.warn(line, Hint.of("if you did not expect this, recreate the environment"))
+                : errors::add);
     drift
         .findingsByRelease()
         .forEach((release, findings) -> {
@@ -282,7 +286,10 @@ public final class InstallStep {
                   + ": "
                   + ResultAndFindingFormatter.summarizeWorstFinding(findings);
           if (environment.firstPartyReleases().contains(release)) {
-            planner.listener().warn(line);
+            log.warn(
+                Message.of("cannot verify the installed files of your own project")
+                    .withCause(line)
+                    .withHints(Hint.of("check that your build backend is meant to create them")));
           } else {
             errors.add(line);
           }
@@ -291,7 +298,7 @@ public final class InstallStep {
         .map(WheelFile::release)
         .filter(release -> !drift.findingsByRelease().containsKey(release))
         .forEach(release ->
-            errors.add(release.displayName() + ": is not installed as its wheel has it"));
+            errors.add(release.displayName() + ": the installed files differ from its wheel"));
     strays.stream().limit(10).map(InstallStep::describe).forEach(errors::add);
     failIfAny(errors);
   }
@@ -304,10 +311,10 @@ public final class InstallStep {
     if (!errors.isEmpty()) {
       throw AsamanException.outdated(
           venv.folder(),
-          "has files that your wheels do not explain",
+          "the environment has files that do not match your wheels",
           errors,
-          Hint.of(
-              "find out who wrote them, delete them or the environment, and run asaman sync again"));
+          Hint.of("find out who wrote these files"),
+          Hint.of("then delete them or the whole environment, and run `asaman sync` again"));
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
@@ -19,6 +20,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.check.venv.VirtualEnvironment;
@@ -68,25 +70,31 @@ public record InstallTarget(
         .filter(wanted -> !wanted.accepts(python))
         .ifPresent(wanted -> {
           throw AsamanException.usage(
-              "UV_PYTHON asks for "
-                  + wanted.displayName()
-                  + ", so uv run would replace this environment of Python "
-                  + python.name().minor(),
-              request.kind().minorVersions().contains(wanted.minor()) && environment.exists()
-                  ? Hint.of(
-                      "delete " + environment.folder() + " and run this again, or unset UV_PYTHON")
-                  : Hint.of("unset UV_PYTHON, or add that Python with asaman sync --python"));
+              Message.of(
+                      "UV_PYTHON requests "
+                          + wanted.displayName()
+                          + ", but the environment uses Python "
+                          + python.name().minor())
+                  .withDetail("`uv run` would replace the environment, including the built wheels")
+                  .withHints(
+                      Hint.of("unset UV_PYTHON"),
+                      request.kind().minorVersions().contains(wanted.minor())
+                              && environment.exists()
+                          ? Hint.of("or delete " + environment.folder() + ", and sync again")
+                          : request.syncHint(
+                              "or switch to that version with",
+                              List.of("--python", wanted.minor()))));
         });
     List<LinuxTargetPlatform> platforms = request.kind().platforms();
     throwUsageIf(
         LinuxTargetPlatform.BUILD_HOST.isCurrent()
             && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
-        Hint.of(
-            "add --no-install, or name both with --platform "
-                + LinuxTargetPlatform.BUILD_HOST
-                + " --platform "
-                + platforms.getFirst()));
+        Hint.of("to only build the wheels, pass `--no-install`"),
+        request.syncHint(
+            "to build for this machine too, run",
+            "--platform",
+            List.of(LinuxTargetPlatform.BUILD_HOST, platforms.getFirst())));
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
@@ -96,8 +104,8 @@ public record InstallTarget(
       planner
           .listener()
           .warn(
-              request.input()
-                  + " is not locked for this system, so it may lack packages; see 'environments' in [tool.uv]");
+              request.input() + " is not locked for this system, so packages may be missing",
+              Hint.of("add this system to `environments` in `[tool.uv]`, then run `uv lock`"));
     }
     LocalPackages local = LocalPackages.of(request, part, lines, uv.installsEditable());
     environment
@@ -134,13 +142,14 @@ public record InstallTarget(
                   .uvProgram()
                   .filter(named ->
                       pythons.stream().anyMatch(LockedInterpreter.of(named)::isCompatibleWith)))
-          .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
+          .orElseGet(() ->
+              finder.installed(pythons, Hint.of("to only build the wheels, pass `--no-install`")));
     }
     if (!Files.exists(environment.python())) {
       throw AsamanException.badFile(
           environment.folder(),
-          "has lost its Python",
-          Hint.of("delete it, and run asaman sync again"));
+          "the virtual environment's Python no longer exists",
+          Hint.of("delete the environment, then run `asaman sync` again"));
     }
     PythonInterpreter python = probe.apply(PathCanonicalizer.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
@@ -154,19 +163,21 @@ public record InstallTarget(
                           && version.minor().equals(python.name().minor()));
       throw AsamanException.badFile(
           environment.folder(),
-          "has Python "
-              + python.name().minor()
-              + ", and the wheels are for "
-              + String.join(" and ", minors),
-          Hint.of(
-              (isRequested
-                      ? "to keep both, "
-                      : (environment.isProjectLocal() ? "delete" : "deactivate")
-                          + " it and run this again, or ")
-                  + "run asaman sync --python "
-                  + String.join(" --python ", minors)
-                  + " --python "
-                  + python.name().minor()));
+          Message.of(
+                  "the environment has Python "
+                      + python.name().minor()
+                      + ", but the wheels are for "
+                      + String.join(" and ", minors))
+              .withHints(
+                  Hint.onlyIf(
+                      !isRequested,
+                      (environment.isProjectLocal() ? "delete" : "deactivate")
+                          + " the environment, and sync again"))
+              .withHints(
+                  request.syncHint(
+                      "to build for this Python too, run",
+                      "--python",
+                      Stream.concat(minors.stream(), Stream.of(python.name().minor())).toList())));
     }
     return python;
   }
@@ -188,8 +199,8 @@ public record InstallTarget(
       EnvironmentInstaller.requireSuccess(
           tool.get().create(python.binary()),
           request.input(),
-          request.installer().executableName() + " cannot make its environment",
-          Hint.of("correct that, and run asaman sync again"));
+          request.installer().executableName() + " failed to create the virtual environment",
+          EnvironmentInstaller.RETRY_HINT);
       venv = ProjectEnvironment.find(request, planner.resources());
     }
     // Poetry or PDM may be configured not to create environments, but still use an existing
@@ -203,10 +214,12 @@ public record InstallTarget(
       throw AsamanException.badFile(
           request.input(),
           request.installer().executableName()
-              + " uses no virtual environment here, and asaman installs nowhere else",
-          Hint.of("activate one"));
+              + " uses no virtual environment here, but asaman needs one",
+          Hint.of("activate a virtual environment, or pass `--no-install`"));
     }
-    planner.listener().note("set up " + venv.folder() + " with " + python.binary());
+    planner
+        .listener()
+        .verbose("created the virtual environment " + venv.folder() + " with " + python.binary());
     return venv;
   }
 }

@@ -95,7 +95,10 @@ record LegacyEditables(Path site, List<EggLink> links) {
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          pth, "cannot be changed", e, Hint.of("check its folder's permissions"));
+          pth,
+          "failed to remove an old editable install",
+          e,
+          Hint.of("check the permissions of its directory"));
     }
   }
 

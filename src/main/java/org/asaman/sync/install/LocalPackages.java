@@ -82,7 +82,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
             && (!environment.exists()
                 || installed(VirtualEnvironment.of(environment.folder()), roots).isEmpty()),
         "only " + installer.name() + " can install your project, and it is not on PATH",
-        Hint.of("install " + installer.name() + ", or add --no-install-project"));
+        Hint.of("install " + installer.name() + ", or pass `--no-install-project`"));
   }
 
   private List<Path> paths() {

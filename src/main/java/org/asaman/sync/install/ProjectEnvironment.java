@@ -92,12 +92,14 @@ public record ProjectEnvironment(
         .isPresent()) {
       throw AsamanException.badFile(
           folder(),
-          "is no virtual environment of CPython, and asaman installs nowhere else",
+          "cannot install here, because this is not a CPython virtual environment",
+          Hint.of("move it away, so that a new environment can be created"),
           tool.isPresent()
               ? Hint.of(
-                  "move it away, or let " + request.installer().executableName() + " use another")
-              : Hint.of(
-                  "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)"));
+                  "or configure "
+                      + request.installer().executableName()
+                      + " to use another environment")
+              : Hint.of("or set VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT) to another one"));
     }
   }
 

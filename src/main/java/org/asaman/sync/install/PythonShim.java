@@ -39,7 +39,10 @@ final class PythonShim {
       return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
       throw AsamanException.badFile(
-          script, "cannot be written", e, Hint.of("choose another --cache-dir"));
+          script,
+          "failed to write the file",
+          e,
+          Hint.of("pass a writable directory to `--cache-dir`"));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.DependencyToVerify;
@@ -48,9 +49,9 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
     return manifest.markHintShown(names)
         ? Optional.of(
             new ProgressEvent.Note(
-                "uv sync and uv run can bring back the published "
-                    + ProblemFormatter.abbreviateList(names, 3)
-                    + "; to prevent that, set UV_NO_SYNC=1, and run asaman sync in place of uv sync"))
+                "`uv sync` and `uv run` may replace your built wheels with the published "
+                    + ProblemFormatter.abbreviateList(names, 3),
+                Hint.of("set UV_NO_SYNC=1, and run `asaman sync` instead of `uv sync`")))
         : Optional.empty();
   }
 

@@ -21,8 +21,10 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -73,10 +75,10 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                     .filter(name ->
                         lock.releases().stream().noneMatch(release -> release.name().equals(name)))
                     .isPresent(),
-            "the environment's Python %s needs %s, and the locked Python %s does not"
+            "the environment's Python %s needs %s, but the locked Python %s does not"
                 .formatted(python.version(), line.target(), lock.interpreter().version()),
-            Hint.of(
-                "add it to your dependencies without a marker, or make the environment with the locked Python"));
+            Hint.of("add it to your dependencies without an environment marker"),
+            Hint.of("or recreate the environment with Python " + lock.interpreter().version()));
         missing.add(line);
         continue;
       }
@@ -84,21 +86,26 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       Entry previous = byName.put(release.name(), new Entry(line, match.get(), release));
       throwUsageIf(
           previous != null && !previous.release().equals(release),
-          "these groups and extras need two versions of " + release.name(),
-          Hint.of("name fewer with --locked, or add --no-dev, --package NAME or --no-install"));
+          "the selected groups and extras need two versions of " + release.name(),
+          Hint.of("to install only some, pass `--locked` with `--group` or `--extra`"),
+          Hint.of("or pass `--no-dev`, `--package` or `--no-install`"));
     }
-    throwUsageIf(
-        !missing.isEmpty(),
-        "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
-            .formatted(
-                lock.interpreter(),
-                ProblemFormatter.abbreviateList(
-                    missing.stream().map(line -> line.target().toString()).toList(), 5),
-                LockedInterpreter.of(python),
-                python.libc().isEmpty() ? "" : " with " + python.libc()),
-        python.platform().equals(lock.interpreter().platform())
-            ? samePlatformHint(missing, lock, python)
-            : otherPlatformHint(lock, python, tool));
+    if (!missing.isEmpty()) {
+      throw AsamanException.usage(
+          Message.of(
+                  "the environment is incompatible with the wheels of "
+                      + ProblemFormatter.abbreviateList(
+                          missing.stream().map(line -> line.target().toString()).toList(), 5))
+              .withDetail("wheels: " + lock.interpreter())
+              .withDetail(
+                  "environment: "
+                      + LockedInterpreter.of(python)
+                      + (python.libc().isEmpty() ? "" : " with " + python.libc()))
+              .withHints(
+                  python.platform().equals(lock.interpreter().platform())
+                      ? List.of(samePlatformHint(missing, lock, python))
+                      : otherPlatformHints(lock, python, tool)));
+    }
     return new WheelsToInstall(byName);
   }
 
@@ -109,36 +116,40 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
     return lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
-        ? Hint.of(
-            "they need a newer system, so take the published wheels with "
-                + String.join(
-                    " ",
-                    OnlyBinaryOptionValue.formatOptions(
-                        missing.stream()
-                            .flatMap(line -> line.project().stream())
-                            .map(OnlyBinaryOptionValue::of)
-                            .toList())))
-        : Hint.of("make it with a newer Python, on a system with glibc 2.28 or later");
+        ? Hint.snippet(
+            "use a newer system, or use the published wheels by passing",
+            OnlyBinaryOptionValue.formatOptions(
+                missing.stream()
+                    .flatMap(line -> line.project().stream())
+                    .map(OnlyBinaryOptionValue::of)
+                    .toList()))
+        : Hint.of("recreate the environment with a newer Python, on glibc 2.28 or later");
   }
 
-  private static Hint otherPlatformHint(
+  private static List<Hint> otherPlatformHints(
       BuildLock lock, PythonInterpreter python, PackageManager tool) {
-    return LinuxTargetPlatform.find(python.platform())
-        .filter(_ -> lock.hermeticToolchain().isPresent())
-        .map(platform ->
-            "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
-                .formatted(tool.lockAdapter().installCommand(), lock.target().platform(), platform))
-        .map(Hint::of)
-        .orElseGet(() -> elsewhere(tool));
+    Hint buildHint =
+        LinuxTargetPlatform.find(python.platform())
+            .filter(_ -> lock.hermeticToolchain().isPresent())
+            .map(platform ->
+                Hint.command(
+                    "to build for both platforms, run on x86-64 Linux",
+                    "asaman",
+                    "sync",
+                    "--platform",
+                    lock.target().platform(),
+                    "--platform",
+                    platform))
+            .orElse(LinuxTargetPlatform.BUILD_IN_CI_HINT);
+    return List.of(installPublishedHint(tool), buildHint);
   }
 
   /// Returns the hint for a platform that the project has no wheels for.
-  public static Hint elsewhere(PackageManager tool) {
+  public static Hint installPublishedHint(PackageManager tool) {
     return Hint.of(
-        "use "
+        "on this machine, install the published wheels with `"
             + tool.lockAdapter().installCommand()
-            + " here, and "
-            + LinuxTargetPlatform.BUILD_IN_CI_HINT.oneLine());
+            + "`");
   }
 
   boolean has(ProjectName name) {
@@ -178,7 +189,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         String line = info.getFileName() + "/" + DirectUrlJson.FILE_NAME + ",,\n";
         ExceptionTranslator.write(
             info,
-            Hint.of("correct that, and run asaman sync again"),
+            EnvironmentInstaller.RETRY_HINT,
             () -> {
               Files.writeString(info.resolve("RECORD"), line, StandardOpenOption.APPEND);
               Files.writeString(info.resolve(DirectUrlJson.FILE_NAME), json.get());

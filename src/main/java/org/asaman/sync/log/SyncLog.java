@@ -46,8 +46,8 @@ public final class SyncLog implements ProgressListener {
 
   /// Reports a written file, and records its new state so that the next run sees it as unchanged.
   public void wrote(Path file, SyncChange change) {
-    memory.recordWrite(file);
     report(change);
+    memory.recordWrite(file);
   }
 
   /// Returns a listener that prints messages without caching them for the next run.

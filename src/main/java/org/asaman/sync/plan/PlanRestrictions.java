@@ -3,6 +3,8 @@ package org.asaman.sync.plan;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.sync.read.SyncProject;
@@ -31,9 +33,9 @@ public final class PlanRestrictions {
     if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
       throw AsamanException.outdated(
           request.lockFile(),
-          "is not up to date, and locking starts builds",
+          "the build lock is out of date, and `--no-build` cannot update it",
           project.lockDifferences(),
-          Hint.of("run asaman sync without --no-build, and commit what it changes"));
+          Hint.of("run `asaman sync` without `--no-build`, and commit what it changes"));
     }
   }
 
@@ -60,7 +62,7 @@ public final class PlanRestrictions {
     if (plan.wheels().stream().anyMatch(plan::changesBuildTag)) {
       throw AsamanException.outdated(
           request.verifiedFile(),
-          "does not follow the setting build-tag",
+          "the listed wheels do not match the `build-tag` setting",
           List.of(),
           request.updateHint());
     }
@@ -70,18 +72,22 @@ public final class PlanRestrictions {
   ///
   /// @param reasons why the wheelhouses did not supply them
   public static void requireMayBuild(
-      SyncRequest request, List<String> packages, List<String> reasons) {
+      SyncRequest request, List<String> packages, List<String> reasons, Hint... hints) {
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
-      throw AsamanException.outdated(
-          request.output(),
-          "lacks "
-              + ProblemFormatter.abbreviateList(packages, MOST_NAMED)
-              + ", and --no-build builds nothing",
-          reasons,
-          request.sources().hasWheelhouse()
-              ? Hint.of(
-                  "run asaman sync without --no-build, commit what it changes, and upload the wheels")
-              : Hint.of("name your wheelhouse with --wheels-from"));
+      Message message =
+          Message.of("wheels are missing, and `--no-build` forbids building them", hints)
+              .withDetail("missing: " + ProblemFormatter.abbreviateList(packages, MOST_NAMED))
+              .withHints(
+                  request.sources().hasWheelhouse()
+                      ? List.of(
+                          Hint.of("run `asaman sync` without `--no-build`"),
+                          Hint.of("then commit what it changes, and upload the wheels"))
+                      : List.of(
+                          Hint.of(
+                              "if your team hosts its wheels, pass that URL to `--wheels-from`"),
+                          Hint.of("to build them here, run `asaman sync` without `--no-build`")));
+      throw new AsamanException(
+          new Problem.Outdated(request.output().toString(), message, reasons));
     }
   }
 }

@@ -12,6 +12,8 @@ import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 
@@ -63,14 +65,14 @@ public final class StrayFiles {
 
   public static ProgressEvent warning(List<Path> files) {
     return new ProgressEvent.Warning(
-        "%s also has %s, which no verified file lists; an installer could take such files, so move or delete them"
-            .formatted(
-                files.getFirst().resolveSibling(""),
+        Message.of(files.getFirst().resolveSibling("") + " has files that no verified-*.txt lists")
+            .withDetail(
                 ProblemFormatter.abbreviateList(
                     files.stream()
                         .map(
                             file -> DisplayTextSanitizer.escape(String.valueOf(file.getFileName())))
                         .toList(),
-                    3)));
+                    3))
+            .withHints(Hint.of("move or delete them, so that pip or uv cannot install them")));
   }
 }

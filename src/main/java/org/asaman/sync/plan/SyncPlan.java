@@ -21,6 +21,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -146,11 +147,13 @@ public final class SyncPlan {
       if (name.filter(other.python()::matchesAbiAndPlatform).isPresent()
           && !other.takesPublished(planned.line(), request())) {
         throw AsamanException.usage(
-            "the published " + name.get().fileName() + " also fits Python " + other.key(),
-            Hint.of(
-                "write "
-                    + name.get().name()
-                    + " without a platform or Python in only-binary, or take it out there"));
+            Message.of("cannot limit `only-binary` to one platform or Python")
+                .withCause(name.get().fileName() + " also matches Python " + other.key())
+                .withHints(
+                    Hint.of(
+                        "change the `only-binary` entry to plain '"
+                            + name.get().name()
+                            + "', or remove it")));
       }
     }
   }
@@ -284,8 +287,14 @@ public final class SyncPlan {
             && other.key().hasSameMarkersAs(planned.target().key())
             && !other.takesPublished(planned.line(), request())) {
           listener.warn(
-              "an index could give Python %s the published wheel of %s for %s, as no marker tells these Pythons apart; install with asaman sync --locked, or make the same choice for both in only-binary"
-                  .formatted(other.key(), planned.lockedRelease().name(), planned.target().key()));
+              Message.of(
+                      "an index could give Python %s the published wheel of %s for %s"
+                          .formatted(
+                              other.key(), planned.lockedRelease().name(), planned.target().key()))
+                  .withCause("no environment marker tells these Python versions apart")
+                  .withHints(
+                      Hint.of("install with `asaman sync --locked` instead of pip or uv"),
+                      Hint.of("or make `only-binary` apply to both versions, or to neither")));
         }
       }
     }

@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,9 +56,8 @@ public record CommandLineOptions(
         planner
             .listener()
             .note(
-                "you chose "
-                    + String.join(" ", stored.toOptions())
-                    + " earlier; to change that, name others, or use --group :none: or --extra :none:");
+                "using `" + String.join(" ", stored.toOptions()) + "`, saved by an earlier run",
+                Hint.of("to change that, pass other names, `--group :none:` or `--extra :none:`"));
       }
       throw e;
     }
@@ -146,18 +146,15 @@ public record CommandLineOptions(
         name -> name.scope().isPresent() && all.contains(OnlyBinaryOptionValue.of(name.name())));
     for (OnlyBinaryOptionValue name : names) {
       if (!known.contains(name.name())) {
-        warn(
-            inTable.contains(name)
-                ? request.input()
-                    + " has no "
-                    + name.name()
-                    + "; take it out of only-binary in "
-                    + request.layout().rootSettings().file()
-                : "--only-binary "
-                    + name
-                    + " is dropped: "
-                    + request.input()
-                    + " has no such package");
+        planner
+            .listener()
+            .warn(
+                "ignoring `only-binary` for '" + name + "', which is not in " + request.input(),
+                Hint.of(
+                    inTable.contains(name)
+                        ? "remove it from `only-binary` in "
+                            + request.layout().rootSettings().file()
+                        : "check the spelling of the package name"));
       }
     }
     names.removeIf(name -> !known.contains(name.name()) && !inTable.contains(name));
@@ -170,12 +167,11 @@ public record CommandLineOptions(
         List<String> supported = minors.stream().filter(this::isSupported).toList();
         throw AsamanException.badFile(
             request.input(),
-            "needs Python " + pythons().requiresPython() + ", not " + minor,
-            Hint.of(
-                "run asaman sync --python "
-                    + (supported.isEmpty()
-                        ? projectPython()
-                        : String.join(" --python ", supported))));
+            "the project needs Python " + pythons().requiresPython() + ", not " + minor,
+            request.syncHint(
+                "to use a supported version, run",
+                "--python",
+                supported.isEmpty() ? List.of(projectPython()) : supported));
       }
     }
     pythons()
@@ -185,13 +181,15 @@ public record CommandLineOptions(
                 && !minors.contains(python.minor()))
         .findFirst()
         .ifPresent(python ->
-            warn(
-                "%s asks for %s, which %s lacks; to switch, run asaman sync --python %s"
-                    .formatted(
-                        python.file().getFileName(),
-                        python.displayName(),
-                        request.lockFile(),
-                        python.minor())));
+            planner
+                .listener()
+                .warn(
+                    "%s requests %s, but the wheels are built for Python %s"
+                        .formatted(
+                            python.file().getFileName(),
+                            python.displayName(),
+                            String.join(", ", minors)),
+                    request.syncHint("to switch, run", List.of("--python", python.minor()))));
   }
 
   /// The minor version of the project's environment or `.python-version`, or else of this machine.
@@ -211,10 +209,18 @@ public record CommandLineOptions(
       throwUsageIf(
           !python.implementation().equals("cpython"),
           python.file()
-              + " asks for "
+              + " requests "
               + python.displayName()
-              + ", and hermetic builds support only CPython",
-          Hint.of("first run asaman lock --python PATH, which uses the compilers of this machine"));
+              + ", but asaman's locked compilers support only CPython",
+          request
+              .layout()
+              .rootSettings()
+              .orDefaultIfFileMissing()
+              .settingsFile()
+              .tableHint(
+                  "to use this machine's Python and compilers",
+                  List.of("sync", SettingsUpdate.tableName(request)),
+                  Map.of("hermetic", false)));
       return python.minor();
     }
     List<String> supported =
@@ -235,9 +241,5 @@ public record CommandLineOptions(
 
   private boolean isSupported(String minor) {
     return RequirementSelector.newest(minor, pythons().requiresPython()).isPresent();
-  }
-
-  private void warn(String text) {
-    planner.listener().warn(text);
   }
 }

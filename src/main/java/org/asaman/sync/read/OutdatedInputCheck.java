@@ -1,6 +1,7 @@
 package org.asaman.sync.read;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,6 +16,8 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.Release;
@@ -34,13 +37,15 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         && !verified.isBlank()
         && !verified.contains(DependencyFileReader.GENERATED_HEADER)) {
       throw AsamanException.badFile(
-          request.verifiedFile(), "was not written by asaman", Hint.of("move or delete it"));
+          request.verifiedFile(),
+          "refusing to overwrite a file that was not written by asaman",
+          Hint.of("move or delete it"));
     }
     if (project.committedLock().isEmpty() && project.input().hasOverrides()) {
       listener.note(
-          request.input()
-              + " overrides requirements, so pip needs --no-deps to install "
-              + request.verifiedFile());
+          request.input() + " overrides the requirements of some packages",
+          Hint.of(
+              "to install " + request.verifiedFile() + " yourself, use `pip install --no-deps`"));
     }
     if (project.needsNewLock()) {
       checkSelection(request, project.targets().getFirst().input().omissions());
@@ -56,20 +61,20 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     String problem;
     if (!drift.unmetDependencies().isEmpty()) {
       problem =
-          "lacks what "
+          "it does not satisfy what "
               + manifest
               + " requires of "
               + ProblemFormatter.abbreviateList(drift.unmetDependencies(), 3);
     } else if (!drift.unneededPackages().isEmpty()) {
       problem =
-          "has "
+          "it contains "
               + ProblemFormatter.abbreviateList(drift.unneededPackages(), 3)
               + ", which "
               + manifest
               + " no longer requires";
     } else if (!drift.changedSettings().isEmpty()) {
       problem =
-          "was made before "
+          "it was created before "
               + manifest
               + " changed "
               + ProblemFormatter.abbreviateList(drift.changedSettings(), 3);
@@ -81,27 +86,28 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
                 + request.input()
                 + (drift.detectableChanges() == OutdatedLockCheck.DetectableChanges.NOTHING
                     ? " is up to date"
-                    : " has packages that " + manifest + " no longer requires")
-                + "; check that with the tool that wrote it");
+                    : " has packages that " + manifest + " no longer requires"),
+            Hint.of("check that with the tool that wrote it"));
       }
       return;
     }
     PackageManager tool = request.installer();
-    Hint hint =
-        tool == PackageManager.PIP
-            ? Hint.of("write it again with the tool that made it")
-            : Hint.of(
-                "run "
-                    + tool.executableName()
-                    + " lock"
-                    + InlineScriptMetadata.readForLock(request.input())
-                        .map(script -> " --script " + script.file())
-                        .orElse(""));
+    List<String> command = new ArrayList<>(List.of(tool.executableName(), "lock"));
+    InlineScriptMetadata.readForLock(request.input())
+        .ifPresent(script -> command.addAll(List.of("--script", script.file().toString())));
+    Message message =
+        Message.of("the lock file is out of date")
+            .withCause(problem)
+            .withHints(
+                tool == PackageManager.PIP
+                    ? Hint.of("regenerate it with the tool that created it")
+                    : Hint.command("to update it, run", command),
+                request.syncHint("then run", List.of()));
     if (request.locked() || uv.requiresCurrentLock()) {
-      throw AsamanException.outdated(
-          request.input(), problem, List.of(), Hint.of(hint.oneLine() + ", and then asaman sync"));
+      throw new AsamanException(
+          new Problem.Outdated(request.input().toString(), message, List.of()));
     }
-    listener.warn(request.input() + " " + problem, hint);
+    listener.warn(message.at(request.input()));
   }
 
   /// The folders of the uv workspace whose root has the lock.
@@ -122,18 +128,21 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     if (request.locked() && project.input().hasConflicts() && !stored.includes(named)) {
       throw AsamanException.outdated(
           update.file(),
-          "lacks a group or an extra that you named",
+          "a requested group or extra is not in the saved settings",
           List.of(),
-          Hint.of(
-              "run asaman sync --no-install "
-                  + String.join(" ", stored.union(named).toOptions())
-                  + ", and commit what it changes"));
+          request.syncHint(
+              "to add it, run",
+              Stream.concat(Stream.of("--no-install"), stored.union(named).toOptions().stream())
+                  .toList()),
+          Hint.of("then commit the changed files"));
     }
     if (request.locked()
         && (request.layout().hasTable()
             || request.layout().source() == ProjectLayout.ChoiceSource.DELETED_TABLE)) {
       throw request.wouldChange(
-          update.file(), Stream.concat(Stream.of("it lacks"), update.lines().stream()).toList());
+          update.file(),
+          Stream.concat(Stream.of("these settings are missing:"), update.lines().stream())
+              .toList());
     }
     if (SettingsUpdate.pending(project, request).isPresent()) {
       // Try the edit now, so that a settings file that cannot be edited fails before the builds.
@@ -163,12 +172,11 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
-          "pins "
-              + ProblemFormatter.abbreviateList(dropped, 3)
-              + " for a group or an extra that it does not name",
-          Hint.of(
-              "name it once with --group or --extra, or drop these pins with asaman lock "
-                  + request.input()));
+          Message.of("the build lock has packages of an unselected group or extra")
+              .withDetail(ProblemFormatter.abbreviateList(dropped, 3))
+              .withHints(
+                  Hint.of("to keep them, pass `--group` or `--extra` with its name once"),
+                  Hint.command("to drop them, run", "asaman", "lock", request.input())));
     }
     if (!recorded.isSynced() || !sameSelection) {
       // A sync that installs has its own warning about uv's `default-groups` setting.

@@ -59,9 +59,9 @@ public final class ProjectFinder {
           tables.isEmpty() || (usual.size() == 1 && tables.containsAll(usual)) ? usual : tables;
       throwUsageIf(
           files.size() > 1,
-          "this folder has several requirements files",
+          "found several lock or requirements files in this project",
           Hint.of(
-              "name one of "
+              "pass one of them as an argument: "
                   + ProblemFormatter.abbreviateList(
                       files.stream().map(Path::toString).toList(), 5)));
       if (!files.isEmpty()) {
@@ -70,8 +70,9 @@ public final class ProjectFinder {
       }
     }
     throw AsamanException.usage(
-        "this folder has no lock or requirements file",
-        Hint.of("run this where yours is, or make one, as with uv lock"));
+        "no lock or requirements file was found in this directory",
+        Hint.of("change to your project's directory, or pass the file as an argument"),
+        Hint.of("if the project has no lock file, create one, for example with `uv lock`"));
   }
 
   /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.

@@ -193,7 +193,9 @@ public record ProjectLayout(
           && (isSame(BuildLockFile.pathFor(other), BuildLockFile.pathFor(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
-            input, "would share its generated files with " + other, Hint.of("rename one of them"));
+            input,
+            "this file would share its generated files with " + other,
+            Hint.of("rename one of them"));
       }
     }
   }

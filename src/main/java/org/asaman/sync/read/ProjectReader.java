@@ -168,7 +168,8 @@ public final class ProjectReader {
           recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
       differences.add(
           new BuildLockStalenessReport.Difference(
-              BuildLockStalenessReport.Reason.LOCK_OPTIONS, "it records " + options));
+              BuildLockStalenessReport.Reason.LOCK_OPTIONS,
+              "it was created for another selection of packages (" + options + ")"));
     }
     targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
     return List.copyOf(differences);

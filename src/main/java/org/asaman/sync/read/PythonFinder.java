@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
@@ -70,7 +71,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                     planner
                         .listener()
                         .warn(
-                            "the environment: asaman does not apply this UV_PYTHON; give it a version or a program");
+                            "ignoring UV_PYTHON, whose value asaman does not recognize",
+                            Hint.of("set it to a version such as 3.12, or a Python's path"));
                   }
                   return version;
                 }));
@@ -126,15 +128,15 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
       return build.withTargets(pythons.stream().map(LockedInterpreter::target).toList());
     }
     return build.pythons().isEmpty() && build.rootfs().isEmpty()
-        ? build.withPython(installed(pythons, "").executable())
+        ? build.withPython(installed(pythons).executable())
         : build;
   }
 
   /// Finds an installed Python with one of these versions. It prefers the one in `.python-version`,
   /// as uv would replace an environment that has any other.
   ///
-  /// @param alternative extra advice for the error message if no Python is found
-  public PythonInterpreter installed(List<LockedInterpreter> pythons, String alternative) {
+  /// @param alternatives extra advice for the error message if no Python is found
+  public PythonInterpreter installed(List<LockedInterpreter> pythons, Hint... alternatives) {
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     List<String> versions =
         Stream.concat(
@@ -164,10 +166,14 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
             new AsamanException(
                 new Problem.BadInterpreter(
                     "Python " + String.join(" or ", minors),
-                    "not found",
-                    Hint.of(
-                        "install it, as with uv python install "
-                            + versions.getFirst()
-                            + alternative))));
+                    Message.of(
+                            "no matching interpreter was found",
+                            Hint.command(
+                                "install one, for example with",
+                                "uv",
+                                "python",
+                                "install",
+                                versions.getFirst()))
+                        .withHints(alternatives))));
   }
 }

@@ -122,12 +122,12 @@ record RequirementSelector(
         throw line.origin()
             .error(
                 line.target()
-                    + " has no hash, and lies among the generated files of "
+                    + " has no hash, and is in asaman's output directory "
                     + request.output(),
+                Hint.of("move the file to another directory"),
                 request.installer() == PackageManager.UV
-                    ? Hint.of(
-                        "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder")
-                    : Hint.of("pin its hash, or move it to another folder"));
+                    ? Hint.of("or add its path to `[tool.uv.sources]`, so that uv locks its hash")
+                    : Hint.of("or add its hash to the requirement"));
       }
     }
     return input;

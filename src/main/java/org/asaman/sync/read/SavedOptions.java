@@ -16,7 +16,6 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 
 /// Takes all choices from the project's own files, for `verify wheels`, `affected` and
 /// `asaman-generate`. No command-line option can override them.
@@ -50,7 +49,11 @@ public record SavedOptions(
   @Override
   public BuildMatrix resolve() throws InterruptedException {
     MultiTargetBuildLock lock =
-        files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
+        files
+            .lockOf(request.input())
+            .content()
+            .get()
+            .orElseThrow(() -> unusableLock("the build lock is missing"));
     DependencySelectionOptions choice = request.build().packages();
     BuildLockOptions kind =
         choice
@@ -62,7 +65,7 @@ public record SavedOptions(
         || kind.pythons().isEmpty()
         || !kind.pythons().stream().allMatch(PythonVersionName::isValid)) {
       throw unusableLock(
-          "was made from choices that " + layout.rootSettings().file() + " does not have");
+          "the build lock's sync options are missing from " + layout.rootSettings().file());
     }
     // A proof must not let the lock name the system that markers see.
     RequirementSelector selector =
@@ -80,8 +83,7 @@ public record SavedOptions(
   }
 
   private AsamanException unusableLock(String problem) {
-    return AsamanException.outdated(
-        request.lockFile(), problem, List.of(), Hint.of("run asaman sync"));
+    return AsamanException.outdated(request.lockFile(), problem, List.of(), request.updateHint());
   }
 
   /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.BuildLockOptions;
@@ -21,6 +20,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
@@ -56,13 +56,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     SettingsUpdate update =
         new SettingsUpdate(
             file,
-            new TomlEdit(
-                settings.keyPath(
-                    "sync",
-                    stored
-                        .map(SyncCommandConfig::name)
-                        .orElseGet(() -> relative(file, request.input()))),
-                new LinkedHashMap<>()),
+            new TomlEdit(settings.keyPath("sync", tableName(request)), new LinkedHashMap<>()),
             new TomlEdit(settings.keyPath(), new LinkedHashMap<>()));
     update.comparePackages(request, stored);
     update.compareOptions(request);
@@ -74,6 +68,14 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
       update.addTools("allow-binary", root.allowBinary(), pins, BuildToolWheel.Origin.ALLOWED);
     });
     return update;
+  }
+
+  /// Returns the `FILE` in the request's `[tool.asaman.sync."FILE"]` table.
+  static String tableName(SyncRequest request) {
+    ProjectConfig root = request.layout().rootSettings();
+    return root.findSyncConfig(request.input())
+        .map(SyncCommandConfig::name)
+        .orElseGet(() -> relative(Path.of(root.orDefaultIfFileMissing().file()), request.input()));
   }
 
   private void addTools(
@@ -195,13 +197,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// Prints the `[tool.asaman.sync]` table that the user should add to the settings.
   void warn(Path lock, ProgressListener listener) {
     listener.warn(
-        "your choice of %s rests on %s alone, so whoever edits that file can change what is installed"
-            .formatted(
-                edits().stream()
-                    .flatMap(edit -> edit.values().keySet().stream())
-                    .collect(Collectors.joining(", ")),
-                lock),
-        Hint.snippet("add this table to " + file + ", as asaman sync --fix does", lines()));
+        Message.of("some sync options are stored only in the generated file " + lock)
+            .withDetail("whoever edits that file can change what is installed")
+            .withHints(Hint.snippet("run `asaman sync --fix`, or add to " + file, lines())));
   }
 
   /// The text that a settings file would have after these edits.

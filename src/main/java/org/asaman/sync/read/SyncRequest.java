@@ -2,9 +2,11 @@ package org.asaman.sync.read;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
@@ -175,14 +177,31 @@ public record SyncRequest(
   /// Creates the error for a file that is out of date, and that this run may not write.
   public AsamanException wouldChange(Path file, List<String> differences) {
     return AsamanException.outdated(
-        file, Files.exists(file) ? "is not up to date" : "not found", differences, updateHint());
+        file,
+        Files.exists(file) ? "the file is not up to date" : "the file was not found",
+        differences,
+        updateHint());
+  }
+
+  /// Suggests a sync of this lock or requirements file with the given options.
+  public Hint syncHint(String text, List<String> options) {
+    List<String> command = new ArrayList<>(List.of("asaman", "sync"));
+    command.addAll(options);
+    command.add(input().toString());
+    return Hint.command(text, command);
+  }
+
+  /// Suggests a sync that passes `option` once for each value.
+  public Hint syncHint(String text, String option, List<?> values) {
+    return syncHint(
+        text, values.stream().flatMap(value -> Stream.of(option, value.toString())).toList());
   }
 
   /// Says how to update a file that this run may not write.
   public Hint updateHint() {
     return Hint.of(
-        "run asaman sync"
-            + (mode == Mode.LOCKED ? " without --locked" : "")
+        "run `asaman sync`"
+            + (mode == Mode.LOCKED ? " without `--locked`" : "")
             + ", and commit what it changes");
   }
 }

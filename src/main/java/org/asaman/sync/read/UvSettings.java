@@ -29,7 +29,7 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param files the parsed settings files; empty unless the input is a `uv.lock`
 public record UvSettings(Path input, Map<String, String> variables, List<TomlTableReader> files) {
-  private static final String PARTS = "use --no-install-project or --package";
+  private static final String PARTS = "pass `--no-install-project` or `--package` instead";
 
   /// The variables that asaman does not follow, each with what to do instead.
   private static final Map<String, String> UNFOLLOWED =
@@ -40,8 +40,8 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
               "UV_ONLY_INSTALL_PROJECT", PARTS,
               "UV_ONLY_INSTALL_WORKSPACE", PARTS,
               "UV_ONLY_INSTALL_LOCAL", PARTS,
-              "UV_GIT_LFS", "name an archive of that dependency",
-              "UV_MALWARE_CHECK", "run uv audit"));
+              "UV_GIT_LFS", "depend on an archive that includes the Git LFS files",
+              "UV_MALWARE_CHECK", "run `uv audit` separately"));
 
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvConfigFiles uv =
@@ -116,11 +116,11 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
                     !PathCanonicalizer.of(folder)
                         .equals(PathCanonicalizer.of(input.resolveSibling(""))))
                 .isPresent())
-        .forEach(name -> variable.accept(name, "go to that folder first"));
+        .forEach(name -> variable.accept(name, "change to that directory first"));
     if (isOn("UV_DEV") && !built.hasGroup("dev")) {
-      variable.accept("UV_DEV", "add --group dev");
+      variable.accept("UV_DEV", "pass `--group dev` instead");
     }
-    String ownEnvironment = "make the environment with uv venv first";
+    String ownEnvironment = "create the virtual environment with `uv venv` first";
     if (createsEnvironment) {
       Stream.concat(
               Stream.of("UV_MANAGED_PYTHON", "UV_NO_MANAGED_PYTHON").filter(this::isOn),
@@ -132,13 +132,14 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       if (createsEnvironment) {
         unapplied.warnIfSet(file, "python-preference", Hint.of(ownEnvironment));
       }
-      unapplied.warnIfSet(file, "proxy-index", Hint.of("name the proxy as your index"));
-      unapplied.warnIfSet(file.tableAt("audit"), "malware-check", Hint.of("run uv audit"));
+      unapplied.warnIfSet(file, "proxy-index", Hint.of("use the proxy's URL as your index URL"));
+      unapplied.warnIfSet(
+          file.tableAt("audit"), "malware-check", Hint.of("run `uv audit` separately"));
       Stream.of("upgrade", "upgrade-package")
-          .forEach(key -> unapplied.warnIfSet(file, key, Hint.of("run uv lock first")));
+          .forEach(key -> unapplied.warnIfSet(file, key, Hint.of("run `uv lock` first")));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
         unapplied.warn(
-            file.file(), "managed = false", Hint.of("remove uv.lock if uv no longer keeps it"));
+            file.file(), "managed = false", Hint.of("remove uv.lock if uv no longer updates it"));
       }
     }
     List<TomlTableReader> naming =
@@ -152,7 +153,11 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     if (!missing.isEmpty()) {
       Hint instead =
           Hint.of(
-              "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings");
+              "to build these groups too, pass `--group "
+                  + String.join(
+                      " --group ",
+                      Stream.concat(built.groups().stream(), missing.stream()).sorted().toList())
+                  + "` once");
       naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
     }
     return unapplied.warnings();

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.Hash;
@@ -37,7 +38,7 @@ public record VerifiedFileIndex(
   public static final VerifiedFileIndex NONE =
       new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of());
   private static final Hint HINT =
-      Hint.of("restore it from your history, or delete it to list new hashes");
+      Hint.of("restore it from version control, or delete it so that a sync records new hashes");
 
   public static VerifiedFileIndex read(Path file, Path input) {
     if (Files.notExists(FileAccessTracker.track(file))) {
@@ -65,7 +66,9 @@ public record VerifiedFileIndex(
           Set.of());
     } catch (AsamanException e) {
       throw AsamanException.badFile(
-          file, "cannot be read (" + ProblemFormatter.oneLine(e.problem()) + ")", HINT);
+          file,
+          Message.of("the file cannot be read", HINT)
+              .withCause(ProblemFormatter.message(e.problem()).withoutHints()));
     }
   }
 

@@ -15,6 +15,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -86,8 +87,9 @@ public record GeneratedFile(
         new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
     if (!form.equals(text) && format.get() == OutputFormat.REQUIREMENTS) {
       listener.warn(
-          path
-              + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run asaman sync, and commit the file");
+          Message.of("an index could give pip the wheel of another platform or Python")
+              .withCause(path + " has an older format, whose hashes apply to all of them")
+              .withHints(Hint.of("run `asaman sync`, and commit the updated file")));
     }
     return form;
   }

@@ -70,7 +70,11 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
-    AvailableWheelInventory all = wheels(plan, Hint.of("run asaman sync --upgrade"));
+    AvailableWheelInventory all =
+        wheels(
+            plan,
+            Hint.command(
+                "to renew the build lock and the wheels, run", "asaman", "sync", "--upgrade"));
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
       AvailableWheelInventory wheels =

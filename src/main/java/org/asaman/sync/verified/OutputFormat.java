@@ -78,8 +78,8 @@ public enum OutputFormat {
     if (!roundTrips(file, target, text)) {
       throw AsamanException.badFile(
           target,
-          "cannot be written so that pip can read it",
-          Hint.of("remove special characters from the markers"));
+          "the file cannot be written so that pip can read it",
+          Hint.of("remove special characters such as '#' from your environment markers"));
     }
     return text;
   }
@@ -122,13 +122,19 @@ public enum OutputFormat {
   /// Replaces a generated file atomically.
   public static void write(Path target, String text) {
     if (FileAccessTracker.isDirectory(target)) {
-      throw AsamanException.badFile(target, "is a folder", Hint.of("name a file with -o"));
+      throw AsamanException.badFile(
+          target,
+          "cannot write the file, because a directory has its name",
+          Hint.of("move the directory away, or choose another output file"));
     }
     try {
       AtomicFile.write(target, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (IOException _) {
+    } catch (IOException e) {
       throw AsamanException.badFile(
-          target, "cannot be written", Hint.of("check that its folder is there"));
+          target,
+          "the file cannot be written",
+          e,
+          Hint.of("check that its directory exists and is writable"));
     }
   }
 

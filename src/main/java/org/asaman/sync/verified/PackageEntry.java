@@ -30,8 +30,11 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
             : Optional.empty();
     Release release =
         new Release(
-            line.target().name().orElseThrow(() -> line.origin().error("names no project")),
-            version.orElseThrow(() -> line.origin().error("is not pinned with ==")));
+            line.target()
+                .name()
+                .orElseThrow(() -> line.origin().error("the requirement has no package name")),
+            version.orElseThrow(
+                () -> line.origin().error("the requirement is not pinned with `==`")));
     return new PackageEntry(release, line.target().marker(), Set.copyOf(line.hashes()));
   }
 

@@ -89,7 +89,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
             .or(() -> sdist.map(Release::name))
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "'" + fileName + "' does not say which project it is: write NAME @ URL"));
+                    "'" + fileName + "' does not say which project it is (expected `NAME @ URL`)"));
     List<Version> versions = wheels.versions(name);
     if (sdist.isPresent()) {
       Version version = sdist.get().version();
@@ -103,7 +103,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name + "==" + version);
     }
     if (versions.size() > 1) {
-      String contents = wheels.location() + " holds " + versions;
+      String contents = wheels.location() + " has several: " + versions;
       throw new IllegalArgumentException(
           "'" + fileName + "' does not say which version it is, and " + contents);
     }

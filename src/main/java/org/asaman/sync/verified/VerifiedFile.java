@@ -109,10 +109,11 @@ public record VerifiedFile(
       List<String> fitting = containing.stream().map(conditions::get).toList();
       throwUsageIf(
           conditions.stream().filter(fitting::contains).count() > containing.size(),
-          "the standard and the free-threaded Python have different versions of "
+          "cannot list different versions of "
               + line.release().name()
-              + ", and no marker tells them apart",
-          Hint.of("pin its version, or run asaman sync --upgrade"));
+              + " for the standard and the free-threaded Python",
+          Hint.of("pin one version with `==`, since no marker tells these Pythons apart"),
+          Hint.command("or update both with", "asaman", "sync", "--upgrade"));
       String condition = fitting.stream().distinct().collect(Collectors.joining(" or "));
       Marker marker =
           Marker.parse(

@@ -35,11 +35,14 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   /// @throws AsamanException if the file is missing, too large or not a regular file
   public VerifiedFileCheck {
     if (Files.notExists(file)) {
-      throw AsamanException.outdated(file, "not found", List.of(), Hint.of("run " + command));
+      throw AsamanException.outdated(
+          file, "the file was not found", List.of(), Hint.of("run `" + command + "`"));
     }
     if (!Files.isRegularFile(file) || file.toFile().length() > MAX_BYTES) {
       throw AsamanException.badFile(
-          file, "was not written by asaman", Hint.of("remove it, then run " + command));
+          file,
+          "the file was not written by asaman",
+          Hint.of("remove it, then run `" + command + "`"));
     }
   }
 
@@ -49,7 +52,8 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   public AvailableWheelInventory listedWheels(Predicate<Marker> applies) {
     try {
       AvailableWheelInventory wheels =
-          new AvailableWheelInventory(file, Hint.of("build it with asaman, then run " + command));
+          new AvailableWheelInventory(
+              file, Hint.of("build the wheel with asaman, then run `" + command + "`"));
       String text = text();
       Set<String> lines = text.lines().collect(Collectors.toSet());
       List<PackageEntry> entries = format.listed(file, text);
@@ -92,7 +96,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   }
 
   public String text() {
-    Hint hint = Hint.of("remove it, then run " + command);
+    Hint hint = Hint.of("remove it, then run `" + command + "`");
     return format == OutputFormat.PYLOCK
         ? TomlTableReader.readText(file, MAX_BYTES, hint)
         : HashPinnedRequirements.readText(file, hint);
@@ -104,7 +108,10 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
       details.add("and " + (differences.size() - MAX_DIFFERENCES) + " more");
     }
     return AsamanException.outdated(
-        file, "is not up to date", details, Hint.of("see what changed, then run " + command));
+        file,
+        "the file is not up to date",
+        details,
+        Hint.of("see what changed, then run `" + command + "`"));
   }
 
   private List<String> differences(String expected, String text) {
@@ -125,12 +132,11 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     });
     actual.forEach((name, lines) -> {
       if (!wanted.containsKey(name)) {
-        differences.add(pins(lines) + " is no longer listed");
+        differences.add(pins(lines) + " is listed, but no longer required");
       }
     });
     return differences.isEmpty()
-        ? List.of(
-            "it lists the same wheels with other options or extras, or has text that pip and uv read differently")
+        ? List.of("its options or extras differ, or it has text that pip and uv read differently")
         : differences;
   }
 

@@ -69,7 +69,11 @@ public record VerifiedFileGenerator(
         rewriteOption(option, folder).ifPresent(options::add);
       } catch (IllegalArgumentException e) {
         problems.add(
-            option.origin().problem(String.valueOf(e.getMessage()), Hint.of("split the line")));
+            option
+                .origin()
+                .problem(
+                    String.valueOf(e.getMessage()),
+                    Hint.of("move the option to a line of its own")));
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
@@ -88,7 +92,7 @@ public record VerifiedFileGenerator(
       if (relocated.isPresent() || use.option() == PipOption.NO_BINARY) {
         if (line.options().size() > 1) {
           throw new IllegalArgumentException(
-              "'" + use.option() + "' cannot be kept as it is and must stand on a line of its own");
+              "cannot rewrite `" + use.option() + "` on a line that has other options");
         }
         return relocated.map(path -> use.option() + " '" + path.replace("'", "'\"'\"'") + "'");
       }
@@ -147,11 +151,11 @@ public record VerifiedFileGenerator(
     }
     boolean published = FileHasher.matchesAny(wheel.file(), line.wheelHashes());
     if (wheel.foreign() && !published && !line.hashes().isEmpty()) {
-      throw AsamanException.badWheel(
+      throw AsamanException.outdated(
           wheel.file(),
-          "has neither a build record nor a hash of "
-              + line.origin()
-              + "; delete it, and run asaman build again");
+          "the origin of this wheel is unknown",
+          List.of("it has neither a build record (*.whl.json) nor a hash from " + line.origin()),
+          Hint.of("delete the wheel, and build it again"));
     }
     return published || wheel.foreign();
   }
@@ -169,7 +173,7 @@ public record VerifiedFileGenerator(
       RequirementLine line, ResolvedRequirement resolved) {
     if (line.target().marker().isPresent() && !line.appliesTo(markers.get())) {
       String subject = line.origin() + ": '" + resolved.label() + "'";
-      listener.note(subject + " is left out: there is no wheel, and its marker is false here");
+      listener.note(subject + " is skipped, as it has no wheel and its marker is false here");
       return Optional.empty();
     }
     throw AsamanException.notFound(

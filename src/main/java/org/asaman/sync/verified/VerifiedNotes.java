@@ -135,7 +135,9 @@ public final class VerifiedNotes {
         () ->
             GroupAndExtraSelection.parse(
                 valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
-        reason -> AsamanException.badFile(file, reason, Hint.of("run asaman-generate")));
+        reason ->
+            AsamanException.badFile(
+                file, reason, Hint.of("regenerate the file with `asaman-generate`")));
   }
 
   /// Parses the `# inputs:` comments into the digests of the build inputs, by package name.

@@ -43,7 +43,7 @@ public final class SettingsWriter {
     byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
     ExceptionTranslator.write(
         file,
-        Hint.of("check its folder's permissions"),
+        Hint.of("check the permissions of its directory"),
         () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
     return new SyncChange.Chosen(file, edits);
   }

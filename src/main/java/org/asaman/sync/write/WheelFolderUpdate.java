@@ -17,9 +17,11 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -37,6 +39,9 @@ record WheelFolderUpdate(
     SyncProject project,
     WheelOwnership ownership,
     SyncLog log) {
+  private static final Hint SEPARATE_OUTPUT_HINT =
+      Hint.of("give each lock file its own wheel directory with `--output`");
+
   /// Copies new wheels into the folder, after checking that each may be written.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
@@ -87,6 +92,9 @@ record WheelFolderUpdate(
                   ? folder.writeWithoutRecord(wheel.fileName(), wheel.digest())
                   : folder.write(
                       wheel.fileName(), wheel.digest(), store.put(wheel.record().get().toBytes()));
+      if (wheel.origin() != WheelFile.Origin.TAGGED) {
+        store.putValue(recoverableKey(wheel.digest()), wheel.fileName());
+      }
     }
     log.memory().recordWrite(output());
   }
@@ -99,20 +107,34 @@ record WheelFolderUpdate(
         Files.deleteIfExists(AvailableWheelInventory.recordPath(wheel.file()));
         Files.deleteIfExists(wheel.file());
       } catch (IOException e) {
-        throw AsamanException.badFile(wheel.file(), "cannot be removed", e, Hint.of("delete it"));
+        throw AsamanException.badFile(
+            wheel.file(), "failed to remove this outdated wheel", e, Hint.of("delete it yourself"));
       }
       log.wrote(output(), new SyncChange.Removed(wheel.file()));
     }
   }
 
-  /// Backs a file up in the cache, and says where unless git can restore the same bytes.
+  /// Backs a wheel up in the cache, and says where if it may be the only copy. It is not if git has
+  /// the same bytes, or if an earlier sync built or downloaded them.
   private void saveCopy(Path file) {
     if (Files.isRegularFile(file)) {
-      Path copy = store.backUp(file);
-      if (!tracked.canRestore(file)) {
-        log.note("saved a copy of " + file + " as " + copy);
+      boolean isRecoverable =
+          store.findValue(recoverableKey(WheelWithBuildRecord.hashWheel(file))).isPresent()
+              || tracked.canRestore(file);
+      Message message =
+          Message.of("saved a copy of " + file).withDetail("as " + store.backUp(file));
+      if (isRecoverable) {
+        log.verbose(message);
+      } else {
+        log.note(message);
       }
     }
+  }
+
+  /// Returns the cache key that marks a wheel as built or downloaded here. A cached blob does not
+  /// show that, because a sync also caches the wheels that it finds in the output folder.
+  private static Digest recoverableKey(Digest wheel) {
+    return Digest.ofUtf8("recoverable wheel 1\n" + wheel.hash());
   }
 
   /// Warns of the files that no verified file lists. They stay, but an installer could take one.
@@ -157,41 +179,42 @@ record WheelFolderUpdate(
             .isPresent()) {
       return Optional.empty();
     }
-    return Optional.of(
-        new Problem.BadWheel(
-            destination(wheel).toString(),
-            "",
-            "is not the wheel that asaman makes for "
-                + project.request().input()
-                + existing
-                    .flatMap(ownership::otherVerifiedFile)
-                    .map(file ->
-                        ", and "
-                            + file
-                            + " lists it; make the same choices for both, or give each its own --output")
-                    .orElse(
-                        ", and may be the only copy; find out who wrote it, then move or delete it")));
+    Message refusal =
+        Message.of("refusing to overwrite this file")
+            .withCause("it is not the wheel that asaman produces for " + project.request().input());
+    Message message =
+        existing
+            .flatMap(ownership::otherVerifiedFile)
+            .map(file ->
+                refusal
+                    .withDetail(file + " lists it")
+                    .withHints(SEPARATE_OUTPUT_HINT, Hint.of("or use the same settings for both")))
+            .orElseGet(() ->
+                refusal
+                    .withDetail("it may be the only copy")
+                    .withHints(Hint.of("find out who wrote it, then move or delete it")));
+    return Optional.of(new Problem.Outdated(destination(wheel).toString(), message, List.of()));
   }
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {
     if ((old.inputs().equals(wheel.inputs()) && (old.isOwn() || !ownership.wrote(old)))
         || (old.record().isEmpty() && old.hasRecordFile() && !wasInterrupted(old, wheel))) {
-      String problem = old.file() + " is not the wheel that its inputs give";
+      String problem = old.file() + " differs from the wheel that its locked inputs produce";
       if (project.request().locked()) {
         throw project.request().wouldChange(output(), List.of(problem));
       }
-      log.warn(problem + ", and is replaced; find out who changed it");
+      log.warn(
+          Message.of("replacing a modified wheel", Hint.of("find out who changed it"))
+              .withCause(problem));
     } else if (!old.hasRecordFile() && wheel.record().isPresent()) {
-      log.note("your own wheel replaces " + old.file());
+      log.note("replacing " + old.file() + " with a wheel built from source");
     }
     ownership
         .otherVerifiedFile(old)
         .ifPresent(file ->
             log.warn(
-                old.file()
-                    + " is replaced, though "
-                    + file
-                    + " lists it; give each lock its own --output"));
+                "replacing " + old.file() + ", although " + file + " still lists it",
+                SEPARATE_OUTPUT_HINT));
   }
 
   /// Whether a sync was killed while it replaced `old`. The wheel and the JSON file beside it are

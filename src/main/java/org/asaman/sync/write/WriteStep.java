@@ -11,8 +11,11 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -112,13 +115,13 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
           || !OutputFormat.REQUIREMENTS.means(listed.text(), verified.text())
           || (needsNotes && !notes.equals(VerifiedNotes.wheels(listed.text())));
     }
-    String _ = verified.requireSameMeaning("asaman sync without --locked", listener);
+    String _ = verified.requireSameMeaning("asaman sync", listener);
     List<String> wrongNotes =
         listed.notes().entrySet().stream()
             .filter(entry ->
                 !entry.getValue().stream()
                     .allMatch(note -> notes.stream().anyMatch(note::isSameWheel)))
-            .map(entry -> entry.getKey() + " has the note of another wheel")
+            .map(entry -> entry.getKey() + " has a `# wheel:` comment for a different wheel")
             .sorted()
             .toList();
     if (request.sources().hasWheelhouse() && !wrongNotes.isEmpty()) {
@@ -131,8 +134,11 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     Map<String, Digest> byName = new HashMap<>();
     for (WheelFile wheel : wheels) {
       if (!byName.computeIfAbsent(wheel.fileName(), _ -> wheel.digest()).equals(wheel.digest())) {
-        throw AsamanException.badWheel(
-            wheel.fileName(), "has another source for each Python; lock one source for all");
+        throw AsamanException.outdated(
+            wheel.fileName(),
+            "different sources produce wheels with this same name",
+            List.of(),
+            Hint.of("lock the same source of the package for every Python version"));
       }
     }
   }
@@ -151,11 +157,23 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .distinct()
             .toList();
     if (!names.isEmpty()) {
+      String packages = ProblemFormatter.abbreviateList(names, 8);
+      PackageSettingsFile settings =
+          plan.request().layout().rootSettings().orDefaultIfFileMissing().settingsFile();
       log.warn(
-          (inGit
-                  ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
-                  : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; set build-tag = \"auto\" for the whole project")
-              .formatted(ProblemFormatter.abbreviateList(names, 8)));
+          inGit
+              ? Message.of("some wheels are larger than 50 MiB: " + packages)
+                  .withDetail("large files slow git down, and GitHub rejects files over 100 MiB")
+                  .withHints(
+                      settings.globalHint(
+                          "to host the wheels on your own index instead",
+                          "wheels-from",
+                          List.of("https://wheels.example.org/simple")))
+              : Message.of("a new wheel has the name of an old one: " + packages)
+                  .withDetail("your `wheels-from` location can hold only one file of each name")
+                  .withHints(
+                      settings.globalHint(
+                          "to give each wheel a unique name", "build-tag", "auto")));
     }
   }
 
@@ -182,8 +200,10 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .toList();
     if (!names.isEmpty()) {
       log.warn(
-          "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
-              .formatted(input, ProblemFormatter.abbreviateList(names, 8)));
+          Message.of("your application may not start, because dependencies are missing")
+              .withCause(input + " does not list " + ProblemFormatter.abbreviateList(names, 8))
+              .withHints(
+                  Hint.of("list indirect dependencies too, for example with `uv pip compile`")));
     }
   }
 }

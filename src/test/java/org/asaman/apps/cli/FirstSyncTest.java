@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
@@ -70,11 +71,7 @@ final class FirstSyncTest {
         formatPinnedRequirement("other", fixture.publishSdist("other", "1.0")));
 
     String output =
-        assertExitCode(
-            0,
-            sync("-v"),
-            "2 packages: keeping 0, building 2 (0 compiled)",
-            "commit these files: ");
+        assertExitCode(0, sync("-v"), "building wheels from source", "commit these files: ");
 
     assertThat(output.lines().filter("build  demo 1.0"::equals)).hasSize(1);
     String lock = readProjectFile("requirements.build.toml");
@@ -83,7 +80,7 @@ final class FirstSyncTest {
         0,
         fixture.runWithCache("empty", "lock", tempDir.resolve("app/requirements.txt").toString()));
     assertThat(readProjectFile("requirements.build.toml")).isEqualTo(lock);
-    assertThat(assertExitCode(0, sync("--locked"), "2 kept")).doesNotContain("commit", "keeping");
+    assertThat(assertExitCode(0, sync("--locked"), "2 kept")).doesNotContain("commit", "building");
   }
 
   @Test
@@ -102,12 +99,15 @@ final class FirstSyncTest {
     assertExitCode(1, failedSync);
     assertThat(failedSync.err())
         .containsSubsequence(
-            "error: 4 packages failed\n",
-            "  broken 1.0: the build failed (exit code 1): AssertionError: no good\n",
-            "  closed 1.0: no source distribution\n",
-            "  lonely 1.0: ",
-            "no published wheel fits\n",
-            "  needy 1.0: the build needs django, which the package does not declare\n")
+            "error: cannot build broken 1.0\n",
+            "AssertionError: no good\n",
+            "error: cannot build closed 1.0\n",
+            "lonely 1.0 has no compatible published wheel",
+            "error: cannot build needy 1.0\n",
+            "the build needs django",
+            "error: 4 packages failed: broken 1.0, closed 1.0, lonely 1.0, needy 1.0\nhint: ")
+        .containsOnlyOnce("AssertionError: no good")
+        .doesNotContain("--only-binary closed", "extra-build-requires")
         .endsWith(" --fix --only-binary broken,closed\n");
     assertThat(readProjectFile("asaman.toml")).contains("only-binary = [\"django\"]");
     assertThat(tempDir.resolve("app/wheels")).doesNotExist();
@@ -128,6 +128,42 @@ final class FirstSyncTest {
   }
 
   @Test
+  void reportsSingleFailureOnce() {
+    writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
+    assertThat(assertExitCode(1, sync(), "error: cannot build closed 1.0\n  cause: "))
+        .containsOnlyOnce("closed 1.0")
+        .containsOnlyOnce("hint:")
+        .contains("hint: to use the published wheel instead, run:\n  asaman sync ")
+        .endsWith(" --only-binary closed\n")
+        .doesNotContain("building", "failed");
+  }
+
+  @Test
+  void announcesBuildsOnlyIfOneRuns() throws IOException {
+    writeRequirements(publishRelease("demo", ""));
+    assertThat(assertExitCode(0, sync(), ": 1 built\n")).containsOnlyOnce("building wheels");
+    RecursiveDeleter.delete(tempDir.resolve("app/wheels"));
+    assertThat(assertExitCode(0, sync(), ": 1 cached\n")).doesNotContain("building");
+  }
+
+  @Test
+  void doesNotMentionBackupOfWheelThatSyncBuilt() {
+    writeRequirements(publishRelease("demo", ""));
+    assertExitCode(0, sync());
+    writeRequirements(publishRelease("other", ""));
+    assertThat(assertExitCode(0, sync(), " - demo==1.0")).doesNotContain("saved a copy");
+  }
+
+  @Test
+  void reportsSettingsEditBeforeBuildsStart() {
+    writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
+    Commands.Result result = sync();
+    assertThat(assertExitCode(1, result)).containsOnlyOnce("wrote to ");
+    assertThat(result.err())
+        .containsSubsequence("wrote to ", "python = [", "building wheels", "error: ");
+  }
+
+  @Test
   void doesNotSaveAutomaticFixWhenBuildStillFails() throws IOException {
     fixture.publishWheel("six", "1.0");
     fixture.publishWheel("toml", "1.0");
@@ -138,7 +174,7 @@ final class FirstSyncTest {
 
     Commands.Result fixResult = sync("--fix");
 
-    assertExitCode(1, fixResult, "greedy 1.0: that was not enough", "error: 1 package failed");
+    assertExitCode(1, fixResult, "greedy 1.0: `--fix` did not help", "error: cannot build greedy");
     assertThat(fixResult.err().lines().toList().getLast())
         .endsWith(" --only-binary greedy")
         .doesNotContain("--fix");
@@ -261,7 +297,7 @@ final class FirstSyncTest {
         new FakeIndex.Fault.Other(new byte[BuildLockFixture.readBytes(sdist).length]));
 
     assertThat(assertExitCode(1, sync(), "hash mismatch"))
-        .doesNotContain("only-binary", "to go on");
+        .doesNotContain("only-binary", "asaman sync");
   }
 
   @Test
@@ -277,7 +313,7 @@ final class FirstSyncTest {
     assertExitCode(
         0,
         sync("--only-binary", "demo"),
-        "demo 1.0: in its published wheel, demo",
+        "the published wheel of demo 1.0 differs from its sdist\n  cause: demo",
         "git ignores ",
         ".gitignore:2");
 
@@ -300,8 +336,7 @@ final class FirstSyncTest {
         formatPinnedRequirement("orjson", fixture.publishSdist("orjson", "1.0"), wheel));
 
     assertThat(sync().err())
-        .startsWith(
-            "1 package: keeping 0, building 1 (1 compiled)\nnote: compiling orjson may take minutes, once for the whole team")
+        .startsWith("note: compiling orjson may take minutes")
         .contains("\n  --only-binary orjson\n");
   }
 
@@ -339,7 +374,7 @@ final class FirstSyncTest {
   void doesNotSaveOnlyBinaryForPackageWithoutWheel() throws IOException {
     writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0")));
 
-    assertExitCode(1, sync("--only-binary", "demo"), "take demo out of --only-binary");
+    assertExitCode(1, sync("--only-binary", "demo"), "remove demo from `--only-binary`");
 
     assertThat(readProjectFile("asaman.toml")).doesNotContain("demo");
   }

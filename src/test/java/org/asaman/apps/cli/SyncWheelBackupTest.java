@@ -62,10 +62,14 @@ final class SyncWheelBackupTest {
   }
 
   /// Removes `demo` from the requirements, runs `asaman sync`, and returns the backup paths that
-  /// the command prints.
+  /// the command prints. The sync uses a cache that did not build the wheel.
   private static List<Path> removeDemoAndSync(SyncedProjectFixture fixture) throws Exception {
     fixture.runShell("sed -i /^demo/d requirements.txt");
-    String output = assertExitCode(0, fixture.sync());
+    String output =
+        assertExitCode(
+            0,
+            fixture.buildFixture.runWithCache(
+                "empty", "sync", fixture.projectDir.toString(), "--no-install"));
     assertThat(fixture.projectDir.resolve(DEMO_WHEEL)).doesNotExist();
     return BACKUP_MESSAGE.matcher(output).results().map(match -> Path.of(match.group(1))).toList();
   }

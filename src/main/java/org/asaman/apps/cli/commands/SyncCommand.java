@@ -190,7 +190,7 @@ public final class SyncCommand extends ProgramCommand {
                   new Sync(
                           service,
                           event -> showProgressEvent(event, progress),
-                          changes::add,
+                          change -> reportChange(change, progress, changes),
                           commonOptions.quiet,
                           this::createSyncRequest,
                           redactedCommandLine())
@@ -206,7 +206,7 @@ public final class SyncCommand extends ProgramCommand {
       }
     }
     if (!commonOptions.quiet) {
-      console.printWrapped(SyncReportFormatter.format(report));
+      SyncReportFormatter.formatLines(report).forEach(console::printWrapped);
       for (SyncChange change : changes) {
         if (change instanceof SyncChange.ToCommit filesToCommit) {
           console.printWrapped(SyncChangeFormatter.formatCommitReminder(filesToCommit));
@@ -215,6 +215,18 @@ public final class SyncCommand extends ProgramCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  /// Prints an edit of the settings at once, so that an interrupted run reports it too. Other
+  /// changes are collected for the summary.
+  private static void reportChange(
+      SyncChange change, ProgressDisplay progress, List<SyncChange> summaryChanges) {
+    if (change instanceof SyncChange.Chosen settingsChange) {
+      SyncChangeFormatter.formatSettingsChange(settingsChange)
+          .forEach(line -> progress.onEvent(new ProgressEvent.Overview(line)));
+    } else {
+      summaryChanges.add(change);
+    }
   }
 
   private PackageInstallFilter createInstallFilter() {
@@ -294,14 +306,12 @@ public final class SyncCommand extends ProgramCommand {
     return url;
   }
 
-  /// Forwards an event to the progress display. Without `--verbose`, successful builds are only
-  /// counted, because the final summary lists them.
+  /// Forwards an event to the progress display. Without `--verbose`, finished builds are only
+  /// counted, because the final summary and errors list them.
   private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
     switch (event) {
       case ProgressEvent.Finished finishedEvent
-          when (finishedEvent.outcome() == ProgressEvent.Outcome.FAILED && !applySuggestedFixes)
-              || (commonOptions.verbose
-                  && finishedEvent.outcome() != ProgressEvent.Outcome.LOCKED) ->
+          when commonOptions.verbose && finishedEvent.outcome() != ProgressEvent.Outcome.LOCKED ->
           progress.onEvent(
               new ProgressEvent.Finished(finishedEvent.subject(), finishedEvent.outcome(), ""));
       case ProgressEvent.Finished finishedEvent -> progress.onEventQuietly(finishedEvent);

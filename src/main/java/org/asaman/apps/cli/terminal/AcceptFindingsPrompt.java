@@ -191,8 +191,8 @@ public final class AcceptFindingsPrompt {
   /// matching findings from `unacceptedFindings`.
   private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedFindings) {
-    console.status(
-        "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
+    console.status("A pattern accepts ANY content at these paths, in every later release too.");
+    console.status("`*` matches part of a name, and `**` matches any directories.");
     String text = readAnswer("Pattern [" + suggestedPattern + "]: ");
     try {
       PathGlob pattern = new PathGlob(text.isEmpty() ? suggestedPattern : text);

@@ -53,7 +53,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
                   findMissingFiles(wheel)
                       .map(paths ->
                           wheel.subject()
-                              + " lacks files of its published wheel: "
+                              + " is missing files that its published wheel has: "
                               + ProblemFormatter.abbreviateList(paths, 3))
                       .stream();
               case PackageBuildOutcome.Published wheel ->

@@ -71,10 +71,11 @@ public record InstallInstructionsFormatter(
       lines.add(
           "Your installer would replace "
               + ProblemFormatter.abbreviateList(nonIndexPackages, 5)
-              + ", which your lock takes from no index"
-              + (installer() == PackageManager.UV
-                  ? "; use uv run --no-sync, or set UV_NO_SYNC=1."
-                  : "; install these wheels last."));
+              + ", which your lock file takes from a URL or path.");
+      lines.add(
+          installer() == PackageManager.UV
+              ? "To prevent that, use `uv run --no-sync`, or set UV_NO_SYNC=1."
+              : "To prevent that, install these wheels last.");
     }
     return lines;
   }
@@ -134,7 +135,7 @@ public record InstallInstructionsFormatter(
                         && releases.contains(name.release())
                         && !Collections.disjoint(name.tags(), python().tags()))
                 .isPresent())
-        .map(file -> "Not from this build, so delete it or it may get installed: " + file)
+        .map(file -> "Delete this wheel of another build, or it may get installed: " + file)
         .toList();
   }
 

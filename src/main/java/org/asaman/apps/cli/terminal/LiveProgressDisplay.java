@@ -158,11 +158,11 @@ final class LiveProgressDisplay implements ProgressDisplay {
     char spinner =
         SPINNER_FRAMES.charAt((int) (elapsedTime.toMillis() / 100 % SPINNER_FRAMES.length()));
     return new AttributedStringBuilder()
-        .append(String.format("%s %-32.32s ", spinner, Console.sanitize(row.subject)))
+        .append(String.format("%s %-31.31s ", spinner, Console.sanitize(row.subject)))
         .styled(
             useColours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
             String.format(
-                "%-16s %6s%s",
+                "%-20s %6s%s",
                 row.formatPhase(),
                 formatDuration(elapsedTime.toNanos()),
                 row.formatRemainingTime()))

@@ -58,9 +58,8 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
       case ProgressEvent.Note(Message message) -> printer.note(message);
       case ProgressEvent.WheelReplaced(String fileName) ->
           printer.note(
-              Message.of(
-                  fileName
-                      + " had different content, such as from other pins or another Python; it is replaced"));
+              Message.of("replaced " + fileName + ", which had different content")
+                  .withDetail("it may have been built with other build dependencies or Python"));
       case ProgressEvent.Warning(Message message) -> printer.warning(message);
       default -> {}
     }

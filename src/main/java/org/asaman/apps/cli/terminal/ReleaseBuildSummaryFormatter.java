@@ -31,10 +31,11 @@ public final class ReleaseBuildSummaryFormatter {
             .toList();
     if (!leftoverFiles.isEmpty()) {
       lines.add(
-          "Not from this build, so remove before the upload: " + String.join(", ", leftoverFiles));
+          "Before you upload, remove these files, which are not from this build: "
+              + String.join(", ", leftoverFiles));
     }
     if (sha256ByFileName.keySet().stream().anyMatch(name -> name.contains("-linux_"))) {
-      lines.add("Public indexes refuse the tag linux. Add --repair to get a manylinux wheel.");
+      lines.add("PyPI rejects wheels tagged `linux_*`. Pass `--repair` to get a manylinux wheel.");
     }
     lines.add(
         "To check it:  asaman verify "

@@ -37,7 +37,7 @@ public final class ReportFileWriter {
   public static void writeFile(Path file, String text, String optionName) {
     ExceptionTranslator.write(
         file,
-        Hint.of("name another " + optionName),
+        Hint.of("pass a writable path to `" + optionName + "`"),
         () -> AtomicFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
   }
 
@@ -50,8 +50,8 @@ public final class ReportFileWriter {
   public void prepare(Console console) {
     throwUsageIf(
         htmlFile.filter(STANDARD_OUTPUT::equals).isPresent(),
-        "--html cannot write to standard output",
-        Hint.of("name a file"));
+        "`--html` cannot write to standard output",
+        Hint.of("pass a file name, as in `--html report.html`"));
     if (writesJsonToStdout()) {
       console.reserveStdout();
     }

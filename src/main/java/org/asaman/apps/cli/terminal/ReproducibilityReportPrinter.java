@@ -159,7 +159,7 @@ public record ReproducibilityReportPrinter(
         verdicts.stream().filter(verdict -> !verdict.isSdist()).toList(), "wheel");
     if (!resultsWithoutAsaman.isEmpty()) {
       console.printLine(
-          "with other tools, and SOURCE_DATE_EPOCH set: "
+          "reproducible with other tools, and SOURCE_DATE_EPOCH set: "
               + resultsWithoutAsaman.stream().filter(List::isEmpty).count()
               + " of "
               + resultsWithoutAsaman.size());

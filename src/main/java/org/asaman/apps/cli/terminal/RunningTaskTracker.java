@@ -43,13 +43,13 @@ final class RunningTaskTracker {
       return Duration.ofNanos(nanoClock.getAsLong() - startNanos);
     }
 
-    /// Returns the phase name with the step count if known, such as `build 212/344`.
+    /// Returns the phase name with the step count if known, such as `build step 212/344`.
     String formatPhase() {
       return phase
           + latestSample
               .map(ProgressSample::progress)
               .map(progress ->
-                  " "
+                  " step "
                       + progress.completedSteps()
                       + (progress.totalSteps().isPresent()
                           ? "/" + progress.totalSteps().getAsInt()

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -29,6 +30,14 @@ import org.asaman.sync.log.SyncChange;
 public final class SyncChangeFormatter {
   private static final int MAX_LISTED_PACKAGES = 8;
   private static final int MAX_LISTED_TOOLS = 3;
+
+  /// Explains the settings whose names mean nothing to a new user. The comments are only printed.
+  private static final Map<String, String> COMMENTS_BY_SETTING =
+      Map.of(
+          "build-rules", "  # version of asaman's compiler flags and defaults",
+          "build-tag", "  # gives each distinct wheel its own file name",
+          "hermetic", "  # whether builds use locked compilers, not this machine's",
+          "repair", "  # whether wheels bundle their shared libraries");
 
   private SyncChangeFormatter() {}
 
@@ -57,10 +66,7 @@ public final class SyncChangeFormatter {
   private static Stream<String> formatChange(
       SyncChange change, Set<Release> alreadyListedReleases, boolean syncSucceeded) {
     return switch (change) {
-      case SyncChange.Chosen settingsChange ->
-          Stream.concat(
-              Stream.of("wrote to " + settingsChange.settings()),
-              formatSettingsLines(settingsChange).stream().map("   "::concat));
+      case SyncChange.Chosen settingsChange -> formatSettingsChange(settingsChange).stream();
       case SyncChange.Locked(Path file, BuildLockDiff lock) ->
           Stream.concat(
               formatSection(
@@ -103,10 +109,18 @@ public final class SyncChangeFormatter {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  public static List<String> formatSettingsChange(SyncChange.Chosen settingsChange) {
+    return Stream.concat(
+            Stream.of("wrote to " + settingsChange.settings()),
+            formatSettingsLines(settingsChange).stream().map("   "::concat))
+        .toList();
+  }
+
   private static List<String> formatSettingsLines(SyncChange.Chosen settingsChange) {
     return TomlEdit.applyAll(settingsChange.edits(), settingsChange.settings(), "")
         .lines()
         .filter(line -> !line.isEmpty())
+        .map(line -> line + COMMENTS_BY_SETTING.getOrDefault(line.split(" = ", 2)[0], ""))
         .toList();
   }
 
@@ -120,13 +134,14 @@ public final class SyncChangeFormatter {
         .ignored()
         .map(ignored ->
             Message.of(
-                "git ignores " + formatPaths(ignored.paths()),
-                Hint.of(
-                    "to commit that, change "
-                        + ProblemFormatter.abbreviateList(ignored.rules(), 3)
-                        + (ignored.paths().stream().allMatch(Files::isDirectory)
-                            ? ", or keep your wheels elsewhere and set wheels-from"
-                            : ""))));
+                    "git ignores files that should be committed: " + formatPaths(ignored.paths()),
+                    Hint.of(
+                        "change the ignore rule at "
+                            + ProblemFormatter.abbreviateList(ignored.rules(), 3)))
+                .withHints(
+                    Hint.onlyIf(
+                        ignored.paths().stream().allMatch(Files::isDirectory),
+                        "or host the wheels elsewhere, and pass that URL to `asaman sync --wheels-from`")));
   }
 
   private static String formatPaths(List<Path> paths) {
@@ -159,17 +174,18 @@ public final class SyncChangeFormatter {
     addSection(lines, "would fetch, or else build", " + ", preview.fetch());
     addSection(lines, "would build", " + ", preview.build());
     addSection(lines, "would add a build tag to", " ~ ", preview.tag());
-    addSection(lines, "would take as published", " + ", preview.published());
+    addSection(lines, "would download the published wheel of", " + ", preview.published());
     addSection(lines, "would remove", " - ", preview.remove());
     preview.verifiedFile().ifPresent(file -> lines.add("would write " + file));
-    lines.add(
-        "would keep the wheels of "
-            + ProblemFormatter.pluralize(preview.keep().size(), "package")
-            + preview
-                .environment()
-                .map(directory -> ", and bring " + directory + " up to date")
-                .orElse(""));
-    return lines;
+    if (!preview.keep().isEmpty()) {
+      lines.add(
+          "would keep the wheels of "
+              + ProblemFormatter.pluralize(preview.keep().size(), "package"));
+    }
+    preview
+        .environment()
+        .ifPresent(directory -> lines.add("would bring " + directory + " up to date"));
+    return lines.isEmpty() ? List.of("would make no changes") : lines;
   }
 
   private static void addSection(

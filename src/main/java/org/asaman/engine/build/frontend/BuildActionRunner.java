@@ -70,7 +70,7 @@ public final class BuildActionRunner {
   }
 
   /// Runs a sandboxed command for a package. The progress display shows the label `phase`, such as
-  /// `repair`.
+  /// `bundle libraries`.
   public BuildActionResult execute(
       SourcePackage source,
       String phase,

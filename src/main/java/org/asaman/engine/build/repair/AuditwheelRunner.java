@@ -64,7 +64,7 @@ public record AuditwheelRunner(
     BuildActionResult result =
         cachedResult.isPresent()
             ? cachedResult.get()
-            : runner.execute(source, "repair", action, Optional.of(environment));
+            : runner.execute(source, "bundle libraries", action, Optional.of(environment));
     if (result.exitCode() != 0) {
       throw repairError(
           source,

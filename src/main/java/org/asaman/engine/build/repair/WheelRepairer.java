@@ -104,7 +104,7 @@ public record WheelRepairer(
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    listener.onEvent(new ProgressEvent.Phase(source.subject(), "repair"));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), "bundle libraries"));
     boolean bundlesLibraries = settings.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
         environmentFactory.prepare(

@@ -170,7 +170,7 @@ public final class PackageBuildPipeline {
 
   private void pinAndSchedule(int task, SourcePackage unpinnedSource) {
     PackageBuildPlan plan = plans.get(task);
-    listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "pin"));
+    listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "lock build tools"));
     SourcePackage source = sourcePreparer.withPins(plan, unpinnedSource);
     boolean needsWork = steps.prepare(task, source);
     // Call rootfsDigest only for its side effect of downloading the compilers. Only a few builds

@@ -18,7 +18,7 @@ public sealed interface ProgressEvent {
   /// The whole run enters a new stage, such as `installing`.
   record Stage(String description) implements ProgressEvent {}
 
-  /// A one-line summary of the work that the run is about to do.
+  /// A status line about the whole run, which stays on the screen.
   record Overview(String text) implements ProgressEvent {}
 
   /// Announces a build that will probably take several minutes. The estimate is based on the

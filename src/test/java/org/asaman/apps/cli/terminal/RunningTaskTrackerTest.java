@@ -27,11 +27,12 @@ final class RunningTaskTrackerTest {
   @Test
   void estimatesRemainingTimeOnlyWhileBuildProgresses() {
     assertThat(advanceClockAndSend(0, new ProgressEvent.Phase(NUMPY, "build"))).isEqualTo("build");
-    assertThat(advanceClockAndSend(90, createProgressEvent(1, 301))).isEqualTo("build 1/301");
+    assertThat(advanceClockAndSend(90, createProgressEvent(1, 301))).isEqualTo("build step 1/301");
     assertThat(advanceClockAndSend(60, createProgressEvent(61, 301)))
-        .isEqualTo("build 61/301, about 4m left");
-    assertThat(advanceClockAndSend(600, createProgressEvent(61, 301))).isEqualTo("build 61/301");
-    assertThat(advanceClockAndSend(1, createProgressEvent(1, 5))).isEqualTo("build 1/5");
+        .isEqualTo("build step 61/301, about 4m left");
+    assertThat(advanceClockAndSend(600, createProgressEvent(61, 301)))
+        .isEqualTo("build step 61/301");
+    assertThat(advanceClockAndSend(1, createProgressEvent(1, 5))).isEqualTo("build step 1/5");
     assertThat(advanceClockAndSend(1, new ProgressEvent.Phase(NUMPY, "repair")))
         .isEqualTo("repair");
   }
@@ -47,6 +48,6 @@ final class RunningTaskTrackerTest {
     assertThat(
             advanceClockAndSend(
                 301, new ProgressEvent.BuildProgress(NUMPY, 7, OptionalInt.empty())))
-        .isEqualTo("build 7");
+        .isEqualTo("build step 7");
   }
 }
