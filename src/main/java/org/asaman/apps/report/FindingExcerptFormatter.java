@@ -32,19 +32,14 @@ final class FindingExcerptFormatter {
 
   /// Returns the most relevant lines of the finding's file. In a diff, each line is labelled with
   /// its side, such as `published` or `source`.
-  static List<String> formatPreview(VerificationFinding finding, int maxLines) {
+  static List<String> formatPreview(
+      VerificationFinding finding, DiffSideLabels labels, int maxLines) {
     List<FindingPreviewLineSelector.Line> lines =
         FindingPreviewLineSelector.selectLines(finding, maxLines);
     boolean isDiff = lines.stream().anyMatch(line -> !line.published());
     return lines.stream()
         .map(line ->
-            (!isDiff
-                    ? ""
-                    : line.published()
-                        ? "published "
-                        : finding.type() == FindingType.CHANGED_SINCE_ACCEPTED
-                            ? " accepted "
-                            : "   source ")
+            (!isDiff ? "" : labels.forFinding(finding).formatAligned(line.published()) + " ")
                 + "| "
                 + line.text())
         .toList();
@@ -76,7 +71,7 @@ final class FindingExcerptFormatter {
     return formatHeadline(similarFindings.getFirst())
         + (similarFindings.size() == 1
             ? ""
-            : " (and " + (similarFindings.size() - 1) + " more in this folder)");
+            : " (and " + (similarFindings.size() - 1) + " more in this directory)");
   }
 
   static List<String> formatWithLineNumbers(FileTextExcerpt excerpt) {

@@ -33,10 +33,9 @@ record FindingTypeDocumentation(String group, String meaning, String example, St
   }
 
   static String formatManualLinks(Collection<String> ids) {
-    return "In asaman's manual: "
-        + ids.stream()
-            .map(FindingTypeDocumentation::formatManualLink)
-            .collect(Collectors.joining(", "));
+    return ids.stream()
+        .map(FindingTypeDocumentation::formatManualLink)
+        .collect(Collectors.joining(", "));
   }
 
   String meaningAndAdvice() {

@@ -1,6 +1,12 @@
 package org.asaman.apps.report;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -11,60 +17,110 @@ import org.asaman.proof.result.WheelVerificationResult;
 public final class MustFixFailureHints {
   private MustFixFailureHints() {}
 
-  /// Returns a `cannot accept PACKAGE: ADVICE` line for each failure that `--accept` cannot waive.
-  public static List<String> formatHints(VerificationReport report) {
+  /// Returns a `cannot accept PACKAGE` warning for each failure that `--accept` cannot waive.
+  public static List<Message> createWarnings(VerificationReport report) {
     return report.failures().stream()
-        .filter(group -> group.decision().violations().unacceptedViolations().isEmpty())
-        .map(group -> "cannot accept " + group.subject() + ": " + suggestFix(group))
+        .filter(group -> !group.canBeAccepted())
+        .map(group ->
+            Message.of("cannot accept " + group.subject())
+                .withCause(
+                    findRequiredFix(group)
+                        .map(fix -> fix.withoutHints().withHints(group.hints()))
+                        .orElseGet(() -> suggestAllowEntry(group, report.settingsFile()))))
         .distinct()
         .toList();
   }
 
-  private static String suggestFix(WheelsWithSameFindings group) {
+  /// Returns the reason and the fix for a failure for which an allow entry is no remedy.
+  static Optional<Message> findRequiredFix(WheelsWithSameFindings group) {
     WheelVerificationResult wheel = group.firstResult();
+    boolean isNonPackage = VerificationResultCounts.isNonPackageFailure(wheel);
     if (wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
         && wheel.matchLevel() == WheelMatchLevel.UNKNOWN
-        && VerificationResultCounts.isNonPackageFailure(wheel)) {
-      return "it is outdated; run asaman sync";
+        && isNonPackage) {
+      return Optional.of(
+          Message.of("it is outdated", Hint.command("to update it, run", "asaman", "sync")));
     }
     if (wheel.hasCause(MismatchOrFailureCause.CHANGED)
         || wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)) {
-      return "your files do not give it; find out who changed it, and restore or delete it";
+      return fix(
+          "it does not match your lock file and settings",
+          "find out who changed it, then restore or delete it");
     }
-    if (wheel.isAltered() || VerificationResultCounts.isNonPackageFailure(wheel)) {
-      return "its files are not the published ones; download or install it again, and check the hashes in your lock";
+    if (group.findings().stream()
+        .anyMatch(finding -> finding.type() == FindingType.INSTALLED_OWN_FILE)) {
+      return fix(
+          "its installed files do not match your project",
+          "if the project has changed, install it again");
+    }
+    if (isNonPackage) {
+      return fix(
+          "the virtual environment has content that belongs to no package",
+          "find out who changed the virtual environment, then create it again");
+    }
+    if (wheel.isAltered()) {
+      return fix(
+          "its files are not the expected ones",
+          "check the hashes in your lock file, then download or install it again");
     }
     if (wheel.hasCause(MismatchOrFailureCause.OTHER_INPUTS)) {
-      return "it was not built from your inputs; build it again with asaman sync or asaman build";
+      return fix(
+          "it was not built from your lock file and settings",
+          "find out where the wheel came from, then delete it and build it again");
     }
     if (wheel.hasCause(MismatchOrFailureCause.QUARANTINED)) {
-      return "the index has quarantined it; remove it from your dependencies";
+      return fix("the index has quarantined it", "remove it from your dependencies");
     }
     if (wheel.hasCause(MismatchOrFailureCause.NO_ANSWER)
         || group
             .repositoryResult()
             .filter(GitRepositoryCheckResult::isTransientFailure)
             .isPresent()) {
-      return "a host or a tool did not answer; check the network, and run again";
+      return fix(
+          "a server or a tool did not answer", "check that the server is reachable, and run again");
     }
     if (group.isUnconfirmed()
         || wheel.votes().filter(votes -> !votes.groupDissentersByReason().isEmpty()).isPresent()) {
-      return "the builders that you trust do not confirm it; ask them to sign it, or change [tool.asaman.trust]";
+      return fix(
+          "the builders that you trust do not confirm it",
+          "ask the builders in your `trust` settings to rebuild and sign it");
     }
     if (wheel.localRebuild().inputs().isPresent()
         && wheel.hasCause(MismatchOrFailureCause.NOT_IN_INDEX)) {
-      return "no index has one of its inputs; name the folder that has it with --find-links";
+      return fix(
+          "one of its build inputs is on no index",
+          "pass `--find-links` with the directory that has the missing file");
     }
-    if (wheel.artifact().release().isEmpty()) {
-      return "it names no release; pin it as NAME==VERSION, or remove it";
-    }
-    String causeAndFix =
+    return wheel.artifact().release().isEmpty()
+        ? fix("it has no exact version", "require one version with `==`, or remove it")
+        : Optional.empty();
+  }
+
+  private static Optional<Message> fix(String reason, String advice) {
+    return Optional.of(Message.of(reason, Hint.of(advice)));
+  }
+
+  private static Message suggestAllowEntry(
+      WheelsWithSameFindings group, PackageSettingsFile settingsFile) {
+    WheelVerificationResult wheel = group.firstResult();
+    Message reason =
         wheel.hasCause(MismatchOrFailureCause.NOT_IN_INDEX)
-            ? "no index has its file; configure its index, lock again"
+            ? Message.of(
+                "no index has its file", Hint.of("configure its index, or update your lock file"))
             : wheel.hasCause(MismatchOrFailureCause.OLD_PYTHON)
-                ? "its build needs an older Python; install one, run asaman verify --quick"
-                : "its files could not be compared; choose another version";
-    return "%s, or add { package = \"%s\", result = \"%s\", reason = \"WHY\" } to allow in [tool.asaman.verify]"
-        .formatted(causeAndFix, wheel.displayName().replace(" ", "=="), group.resultLabel());
+                ? Message.of(
+                    "its build needs an older Python",
+                    Hint.of("install an older Python, or run `asaman verify` with `--quick`"))
+                : Message.of("its files could not be compared", Hint.of("choose another version"));
+    Map<String, String> entry =
+        Map.of(
+            "package",
+            wheel.displayName().replace(" ", "=="),
+            "result",
+            group.resultLabel().toString(),
+            "reason",
+            "WHY");
+    return reason.withHints(
+        settingsFile.verifyHint("to let it pass unverified", "allow", List.of(entry)));
   }
 }

@@ -29,13 +29,13 @@ final class RebuildInputsFormatter {
           .inputs()
           .ifPresent(rebuildInputs -> {
             switch (rebuildInputs.kind()) {
-              case LOCK -> countWheel.accept("from your lock " + rebuildInputs.file());
+              case LOCK -> countWheel.accept("from the build lock " + rebuildInputs.file());
               case SOURCE_ONLY ->
                   listWheel.accept(
                       "source and settings from your "
                           + rebuildInputs.file()
-                          + ", versions of tools from the build record (asaman lock pins them)");
-              case PUBLISHED -> listWheel.accept("the published wheel, not built from your lock");
+                          + ", unlocked build dependencies from the wheel's .build.json");
+              case PUBLISHED -> listWheel.accept("the published wheel, not built from source");
               case HASH_ONLY ->
                   listWheel.accept(
                       ProblemFormatter.pluralize(
@@ -47,14 +47,15 @@ final class RebuildInputsFormatter {
                           + " without a source distribution, checked only by hash");
               case NOT_IN_LOCK ->
                   listWheel.accept(
-                      "not in your lock, so compared only with its source on your index");
+                      "not in your lock file, so compared only with its source on your index");
               case NO_LOCK ->
                   countWheel.accept(
-                      "from the build record, within what the source and your index allow; there is no lock here");
+                      "from .build.json (no lock file), " + "checked against the source and index");
             }
             if (!rebuildInputs.options().isEmpty()) {
               listWheel.accept(
-                  "only the build record asks for " + String.join(" ", rebuildInputs.options()));
+                  "only the wheel's .build.json specifies "
+                      + String.join(" ", rebuildInputs.options()));
             }
           });
     }

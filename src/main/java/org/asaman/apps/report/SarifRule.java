@@ -1,6 +1,5 @@
 package org.asaman.apps.report;
 
-import java.util.List;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -14,9 +13,9 @@ record SarifRule(String id, String title, String description, String help) {
       new SarifRule(
           "loosened-setting",
           "The change adds or loosens a setting",
-          "A change can allow its own wheels, with an exception, a decision or another setting.",
-          "This fails no run. Check in the review that the setting is meant. "
-              + FindingTypeDocumentation.formatManualLinks(List.of("loosened-setting")));
+          "A change can make its own wheels pass, by accepting a finding or changing a setting.",
+          "This does not fail the run. Check in the review that the setting is intended. "
+              + referToManual("loosened-setting"));
   static final SarifRule UNCONFIRMED =
       create("unconfirmed", "Too few of the builders that you trust confirm the result.");
 
@@ -28,7 +27,7 @@ record SarifRule(String id, String title, String description, String help) {
           // individual finding.
           case NEW_IN_UPDATE -> "The release can do something that the one before could not.";
           case OTHER_BUILDER -> "A file is different for another builder.";
-          case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild gives other bytes.";
+          case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild produces different bytes.";
           default ->
               "A file "
                   + ResultAndFindingFormatter.describeFinding(
@@ -53,19 +52,20 @@ record SarifRule(String id, String title, String description, String help) {
         label.toString(), "The result is " + label + ", which your settings do not accept.");
   }
 
+  private static String referToManual(String id) {
+    return "In asaman's manual: " + FindingTypeDocumentation.formatManualLink(id);
+  }
+
   private static SarifRule create(String id, String description) {
     return new SarifRule(
         id,
         "A wheel needs a look: " + id.replace('-', ' '),
         description,
         FindingTypeDocumentation.findById(id)
-            .map(documentation ->
-                documentation.meaningAndAdvice()
-                    + " "
-                    + FindingTypeDocumentation.formatManualLinks(List.of(id)))
+            .map(documentation -> documentation.meaningAndAdvice() + " " + referToManual(id))
             .orElse(
                 description
-                    + " Run asaman verify with -v to see more. "
-                    + VerificationFailureHints.ACCEPT_HINT));
+                    + " Run `asaman verify` with `-v` to see more "
+                    + "or with `--accept` to accept a finding that you have reviewed."));
   }
 }

@@ -32,9 +32,9 @@ final class VerificationCoverageFormatter {
     String fileCountText = ProblemFormatter.pluralize(names.size(), "file");
     return switch (reason) {
       case PLATFORM -> wheelCountText + " for other platforms";
-      case KIND -> wheelCountText + " excluded by --wheels";
-      case NO_BINARY -> wheelCountText + " excluded by no-binary";
-      case SEED -> String.join(" and ", names) + " of the new environment, unchanged";
+      case KIND -> wheelCountText + " excluded by `--wheels`";
+      case NO_BINARY -> wheelCountText + " excluded by `no-binary`";
+      case SEED -> String.join(" and ", names) + " (preinstalled and unchanged)";
       case MARKER -> packageCountText + " excluded by markers";
       case GROUP ->
           packageCountText + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
@@ -46,7 +46,7 @@ final class VerificationCoverageFormatter {
       case VARIANT -> "the wheel variant " + ProblemFormatter.abbreviateList(names, 1);
       case SDIST -> "the source distribution " + ProblemFormatter.abbreviateList(names, 1);
       case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
-      case NO_LOCK -> "the comparison with a lock (none found)";
+      case NO_LOCK -> "the comparison with a lock file (none found)";
       case ACTIVATION_SCRIPT -> ProblemFormatter.pluralize(names.size(), "activation script");
       case WINDOWS_LAUNCHER -> ProblemFormatter.pluralize(names.size(), "launcher") + " in Scripts";
       case OWN_MACHINE_CODE ->
@@ -54,9 +54,9 @@ final class VerificationCoverageFormatter {
       case PYTEST_BYTECODE -> fileCountText + " of pytest's bytecode";
       case FILE_MANAGER -> fileCountText + " of a file manager";
       case OUTSIDE_PATH ->
-          "what wheels add to the path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
+          "what wheels add to sys.path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
       case NOT_IMPORTED ->
-          fileCountText + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
+          fileCountText + " outside sys.path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
     };
   }
 }

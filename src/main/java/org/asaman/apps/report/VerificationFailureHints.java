@@ -1,12 +1,18 @@
 package org.asaman.apps.report;
 
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -14,26 +20,28 @@ import org.asaman.proof.result.recipe.UsedRebuildInputs;
 
 /// The hints that a report prints after the verification failures.
 ///
-/// @param rebuildHint how to run a rebuild, if a rebuild might resolve a failure
-/// @param repositoryHints fixes for failed comparisons with a git repository
+/// @param fixes the rebuilds and settings that might resolve a failure
 /// @param ruleIds the IDs of the sections of `docs/rules.md` that explain the failures, most severe
 ///   first
 /// @param canAccept whether `--accept` can waive at least one failure
-record VerificationFailureHints(
-    Optional<Hint> rebuildHint, Set<Hint> repositoryHints, Set<String> ruleIds, boolean canAccept) {
-  static final String ACCEPT_HINT =
-      "To accept a finding after a look, run asaman verify again with --accept.";
+record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean canAccept) {
+  static final Hint ACCEPT_HINT =
+      Hint.of("to accept a reviewed finding, run `asaman verify` again with `--accept`");
 
-  static VerificationFailureHints forFailures(List<WheelsWithSameFindings> failures) {
-    Set<Hint> repositoryHints = new LinkedHashSet<>();
+  static VerificationFailureHints forReport(VerificationReport report) {
+    List<WheelsWithSameFindings> failures = report.failures();
+    Set<Hint> fixes = new LinkedHashSet<>();
+    failures.stream()
+        .map(VerificationFailureHints::suggestRebuild)
+        .filter(hints -> !hints.isEmpty())
+        .findFirst()
+        .ifPresent(fixes::addAll);
+    fixes.addAll(suggestRepositorySettings(report));
     Set<String> ruleIds = new LinkedHashSet<>();
     for (WheelsWithSameFindings group : failures) {
       group.findings().forEach(finding -> ruleIds.add(finding.type().toString()));
       group.repositoryObstacles().forEach(obstacle -> ruleIds.add(obstacle.reason().toString()));
-      group
-          .repositoryObstacles()
-          .forEach(
-              obstacle -> suggestRepositoryFix(obstacle.reason()).ifPresent(repositoryHints::add));
+
       if (group.findings().isEmpty() && group.repositoryResult().isEmpty()) {
         group
             .firstResult()
@@ -44,30 +52,30 @@ record VerificationFailureHints(
     }
 
     ruleIds.removeIf(id -> FindingTypeDocumentation.findById(id).isEmpty());
-    boolean canAccept =
-        failures.stream()
-            .anyMatch(failure -> !failure.decision().violations().unacceptedViolations().isEmpty());
     return new VerificationFailureHints(
-        failures.stream().flatMap(group -> suggestRebuild(group).stream()).findFirst(),
-        repositoryHints,
-        ruleIds,
-        canAccept);
+        fixes, ruleIds, failures.stream().anyMatch(WheelsWithSameFindings::canBeAccepted));
   }
 
-  static Optional<Hint> suggestRebuild(WheelsWithSameFindings group) {
-    String command =
-        group.firstResult().hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
-            ? "with a compiler installed, run asaman verify "
-                + group
-                    .firstResult()
-                    .artifact()
-                    .release()
-                    .map(ShellQuoter::quote)
-                    .orElse("NAME==VERSION")
-                + ". If that matches, accept the finding."
-            : "run asaman verify without --quick.";
-    return Optional.of(Hint.of("A rebuild may explain it: " + command))
-        .filter(_ -> rebuildMayHelp(group));
+  static List<Hint> suggestRebuild(WheelsWithSameFindings group) {
+    if (!rebuildMayHelp(group)) {
+      return List.of();
+    }
+    return group
+        .artifact()
+        .release()
+        .filter(_ ->
+            group.firstResult().hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED))
+        .map(release ->
+            List.of(
+                Hint.command(
+                    "to see if a rebuild explains it, install a compiler and run",
+                    "asaman",
+                    "verify",
+                    release),
+                Hint.of("if that rebuild matches, accept the finding")))
+        .orElse(
+            List.of(
+                Hint.of("to see if a rebuild explains it, run `asaman verify` without `--quick`")));
   }
 
   private static boolean rebuildMayHelp(WheelsWithSameFindings group) {
@@ -77,22 +85,37 @@ record VerificationFailureHints(
             && !group.findings().stream().allMatch(VerificationFinding::existsInReference));
   }
 
-  private static Optional<Hint> suggestRepositoryFix(
-      GitRepositoryCheckResult.ProblemReason reason) {
-    return switch (reason) {
-      case NO_REPOSITORY, OTHER_REPOSITORY ->
-          Optional.of(
-              Hint.of(
-                  "If you know the right repository, add NAME = \"URL\" to [tool.asaman.verify.repositories]."));
-      case HOST_NOT_ALLOWED ->
-          Optional.of(
-              Hint.of(
-                  "If you trust the host, add it to repository-hosts in [tool.asaman.verify]."));
-      case UNREACHABLE, SUBMODULE ->
-          Optional.of(
-              Hint.of(
-                  "A failed fetch is not remembered: check that git reaches the host, and run again."));
-      default -> Optional.empty();
-    };
+  private static List<Hint> suggestRepositorySettings(VerificationReport report) {
+    Map<String, String> repositories = new TreeMap<>();
+    Set<String> hosts = new TreeSet<>();
+    for (WheelsWithSameFindings group : report.failures()) {
+      String name = group.artifact().normalizedName();
+      for (GitRepositoryCheckResult.RepositoryProblem problem : group.repositoryObstacles()) {
+        switch (problem.reason()) {
+          case NO_REPOSITORY, OTHER_REPOSITORY, NEW_REPOSITORY -> repositories.put(name, "URL");
+          case HOST_NOT_ALLOWED ->
+              findHttpsHost(problem.detail())
+                  .ifPresentOrElse(hosts::add, () -> repositories.put(name, "URL"));
+          default -> {}
+        }
+      }
+    }
+    List<Hint> hints = new ArrayList<>();
+    PackageSettingsFile file = report.settingsFile();
+    if (!repositories.isEmpty()) {
+      hints.add(
+          file.tableHint(
+              "if you know the right repository", List.of("verify", "repositories"), repositories));
+    }
+    if (!hosts.isEmpty()) {
+      hints.add(file.verifyHint("if you trust the host", "repository-hosts", List.copyOf(hosts)));
+    }
+    return hints;
+  }
+
+  private static Optional<String> findHttpsHost(String repositoryUrl) {
+    return ExceptionTranslator.tryParse(() -> URI.create(repositoryUrl))
+        .filter(url -> "https".equals(url.getScheme()))
+        .map(URI::getHost);
   }
 }

@@ -45,7 +45,7 @@ public final class VerificationMarkdownFormatter {
     report
         .formatMissingSdistSummary()
         .ifPresent(line -> formatter.appendParagraph(formatCodeSpan(line)));
-    formatter.appendHints(VerificationFailureHints.forFailures(report.failures()));
+    formatter.appendHints(VerificationFailureHints.forReport(report));
     formatter.appendVerifiedReleases(report.formatVerifiedReleases());
     return formatter.output.toString();
   }
@@ -69,7 +69,7 @@ public final class VerificationMarkdownFormatter {
         .ifPresent(buildHookNote -> appendParagraph(formatCodeSpan(buildHookNote)));
     List<VerificationFinding> findings = group.findings();
     if (group.needsSummary()) {
-      appendParagraph(formatCodeSpan(group.summary()));
+      appendParagraph(formatCodeSpan(group.summaryWithoutHints()));
     }
     List<List<VerificationFinding>> findingGroups =
         FindingExcerptFormatter.groupByDirectory(findings);
@@ -80,6 +80,11 @@ public final class VerificationMarkdownFormatter {
       List<FindingPreviewLineSelector.Line> lines =
           FindingPreviewLineSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
       boolean isDiff = lines.stream().anyMatch(line -> !line.published());
+      if (isDiff) {
+        // As in a pull request, `+` marks what was added to the source.
+        DiffSideLabels labels = group.diffLabels().forFinding(finding);
+        appendParagraph("(`-` " + labels.reference() + ", `+` " + labels.checked() + ")");
+      }
       appendCodeBlock(
           isDiff ? "diff" : finding.path().endsWith(".py") ? "python" : "text",
           lines.stream()
@@ -96,11 +101,21 @@ public final class VerificationMarkdownFormatter {
               FindingExcerptFormatter.formatOmittedFiles(
                   findingGroups.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
     }
+    group.hints().forEach(this::appendHint);
+  }
+
+  /// Appends a hint as code, because it may name an untrusted file.
+  private void appendHint(Hint hint) {
+    if (hint instanceof Hint.Snippet(String text, List<String> lines)) {
+      appendParagraph("Hint: " + formatCodeSpan(text));
+      appendCodeBlock("text", lines);
+    } else {
+      appendParagraph("Hint: " + formatCodeSpan(hint.oneLine()));
+    }
   }
 
   private void appendHints(VerificationFailureHints hints) {
-    hints.rebuildHint().map(Hint::oneLine).ifPresent(this::appendParagraph);
-    hints.repositoryHints().forEach(hint -> appendParagraph(hint.oneLine()));
+    hints.fixes().forEach(this::appendHint);
     for (String id : hints.ruleIds()) {
       appendParagraph(
           "**"
@@ -111,7 +126,7 @@ public final class VerificationMarkdownFormatter {
               + FindingTypeDocumentation.findById(id).orElseThrow().meaningAndAdvice());
     }
     if (hints.canAccept()) {
-      appendParagraph(VerificationFailureHints.ACCEPT_HINT);
+      appendParagraph("Hint: " + VerificationFailureHints.ACCEPT_HINT.oneLine());
     }
   }
 

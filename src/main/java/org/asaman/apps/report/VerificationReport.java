@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.DistributionFileId;
@@ -22,7 +23,9 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// The content of a verification report, shared by the text, Markdown, SARIF, JSON and HTML
 /// formats.
 ///
-/// @param summary the lines that summarize the whole run
+/// @param summaryLines the lines that summarize the whole run
+/// @param summaryHints the advice that belongs to those lines
+/// @param settingsFile the file for which hints suggest settings
 /// @param failures the failing wheels, with detected differences before wheels that could not be
 ///   checked
 /// @param repositoryComparisons the results of comparing releases with their git repositories, most
@@ -30,16 +33,20 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 public record VerificationReport(
     VerificationRunResult run,
     VerificationResultCounts counts,
-    List<String> summary,
+    List<String> summaryLines,
+    List<Hint> summaryHints,
+    PackageSettingsFile settingsFile,
     List<WheelsWithSameFindings> failures,
     List<WheelsWithSameFindings> repositoryComparisons,
     List<ObsoleteAllowEntry> obsoleteAllowEntries) {
   public static VerificationReport of(VerificationRunResult run) {
-    return of(run, List.of());
+    return of(run, List.of(), PackageSettingsFile.DEFAULT);
   }
 
   public static VerificationReport of(
-      VerificationRunResult run, List<ObsoleteAllowEntry> obsoleteAllowEntries) {
+      VerificationRunResult run,
+      List<ObsoleteAllowEntry> obsoleteAllowEntries,
+      PackageSettingsFile settingsFile) {
     List<WheelsWithSameFindings> repositoryComparisons =
         WheelsWithSameFindings.groupByRepositoryResult(run.evaluatedWheels());
     List<WheelsWithSameFindings> failures =
@@ -49,13 +56,22 @@ public record VerificationReport(
             .sorted(WheelsWithSameFindings.WORST_FIRST)
             .toList();
     VerificationResultCounts counts = VerificationResultCounts.of(run);
+    VerificationSummaryFormatter summary =
+        VerificationSummaryFormatter.summarize(run, counts, repositoryComparisons);
     return new VerificationReport(
         run,
         counts,
-        VerificationSummaryFormatter.formatLines(run, counts, repositoryComparisons),
+        List.copyOf(summary.lines()),
+        List.copyOf(summary.hints()),
+        settingsFile,
         failures,
         repositoryComparisons,
         obsoleteAllowEntries);
+  }
+
+  /// Returns the summary lines followed by their advice, for formats without `hint:` lines.
+  public List<String> summary() {
+    return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
   /// Returns the failures for display, merged by release where possible. Omits the releases that
@@ -123,15 +139,15 @@ public record VerificationReport(
   private static Message formatObsoleteEntryWarning(ObsoleteAllowEntry obsoleteEntry) {
     String reason =
         switch (obsoleteEntry.reason()) {
-          case OTHER_RESULT -> "the wheel has another result now";
-          case OTHER_VERSION -> "your file lists another version";
+          case OTHER_RESULT -> "the wheel has a different result now";
+          case OTHER_VERSION -> "your lock or requirements file lists another version";
           case REMOVED -> "the package is not in the lock file";
         };
     return Message.of(
-            "the exception for %s (%s) no longer applies"
+            "the `allow` entry for %s (%s) no longer applies"
                 .formatted(
                     obsoleteEntry.allowEntry().requirement(), obsoleteEntry.allowEntry().result()),
-            Hint.of("remove it"))
+            Hint.of("remove it from the `verify` table of your asaman settings"))
         .withCause(reason);
   }
 
@@ -147,13 +163,11 @@ public record VerificationReport(
         .toList();
   }
 
-  /// The `--verbose` details of comparing one published file with its source.
-  ///
-  /// @param referenceLabel names the other side of the comparison: `rebuilt`, `source` or `commit`
+  /// The `--verbose` details of comparing one wheel or sdist with its source.
   record ComparisonDetail(
       String title,
       String filename,
-      String referenceLabel,
+      DiffSideLabels labels,
       List<String> lines,
       List<VerificationFinding> findings) {}
 
@@ -180,7 +194,8 @@ public record VerificationReport(
     lines.addAll(wheel.wheelComparison().remarks());
     for (VerificationFinding note : wheel.notes()) {
       lines.add("note: " + FindingExcerptFormatter.formatHeadline(note));
-      FindingExcerptFormatter.formatPreview(note, FindingPreviewLineSelector.MAX_LINES_IN_JSON)
+      FindingExcerptFormatter.formatPreview(
+              note, DiffSideLabels.forWheel(wheel), FindingPreviewLineSelector.MAX_LINES_IN_JSON)
           .forEach(previewLine -> lines.add("  " + previewLine));
     }
     String title =
@@ -192,7 +207,7 @@ public record VerificationReport(
     return new ComparisonDetail(
         title,
         file.filename(),
-        referenceLabel,
+        DiffSideLabels.forWheel(wheel).withReference(referenceLabel),
         lines,
         entry.wheelDecision().remainingResult().findingsWithoutNotes());
   }
@@ -210,7 +225,7 @@ public record VerificationReport(
     return new ComparisonDetail(
         release.subject() + ": " + outcome.label(),
         release.formatFileNames(),
-        "commit",
+        release.diffLabels().withReference("commit"),
         lines,
         findings);
   }

@@ -100,7 +100,7 @@ public final class VerificationSarifFormatter {
           List.of(
               "left out: "
                   + ProblemFormatter.pluralize(omittedCount, "result")
-                  + "; --json FILE has all"));
+                  + " (`--json` lists all)"));
     }
     run.putArray("results").addAll(reportedAlerts.stream().map(Alert::result).toList());
     return JsonReportFormatter.serialize(sarifLog);
@@ -157,14 +157,16 @@ public final class VerificationSarifFormatter {
       addAlert(
           group,
           isUnconfirmed ? SarifRule.UNCONFIRMED : SarifRule.forResultLabel(group.resultLabel()),
-          AlertContent.forGeneralFailure("", group.summary()));
+          AlertContent.forGeneralFailure("", group.summaryWithoutHints()));
       return;
     }
     findings.stream()
         .limit(MAX_FILES_PER_FAILURE)
         .forEach(finding ->
             addAlert(
-                group, SarifRule.forFindingType(finding.type()), AlertContent.forFinding(finding)));
+                group,
+                SarifRule.forFindingType(finding.type()),
+                AlertContent.forFinding(finding, group.diffLabels())));
     if (findings.size() > MAX_FILES_PER_FAILURE) {
       addAlert(
           group,
@@ -186,7 +188,7 @@ public final class VerificationSarifFormatter {
       FileExecutionRisk risk,
       String headline,
       List<String> previewLines) {
-    static AlertContent forFinding(VerificationFinding finding) {
+    static AlertContent forFinding(VerificationFinding finding, DiffSideLabels labels) {
       return new AlertContent(
           finding.path(),
           finding
@@ -196,7 +198,7 @@ public final class VerificationSarifFormatter {
               .orElse(""),
           finding.executionRisk(),
           FindingExcerptFormatter.formatHeadline(finding),
-          FindingExcerptFormatter.formatPreview(finding, MAX_PREVIEW_LINES));
+          FindingExcerptFormatter.formatPreview(finding, labels, MAX_PREVIEW_LINES));
     }
 
     static AlertContent forOmittedFindings(List<VerificationFinding> omittedFindings) {
@@ -231,7 +233,9 @@ public final class VerificationSarifFormatter {
         .filter(_ -> fileLocation.isEmpty())
         .ifPresent(sourceLine -> lines.add("listed at " + sourceLine));
     lines.addAll(content.previewLines());
-    VerificationFailureHints.suggestRebuild(group).map(Hint::oneLine).ifPresent(lines::add);
+    Stream.concat(group.hints().stream(), VerificationFailureHints.suggestRebuild(group).stream())
+        .map(Hint::oneLine)
+        .forEach(lines::add);
     putMessage(
         result,
         "error",

@@ -22,6 +22,8 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -45,21 +47,27 @@ import org.asaman.proof.result.recipe.UsedRebuildInputs;
 /// Formats the summary at the top of a verification report, such as how many wheels match and what
 /// was not checked.
 record VerificationSummaryFormatter(
-    VerificationRunResult run, VerificationResultCounts counts, List<String> lines) {
+    VerificationRunResult run,
+    VerificationResultCounts counts,
+    List<String> lines,
+    Set<Hint> hints) {
   private static final int MAX_LISTED_CAPABILITIES = 12;
 
-  static List<String> formatLines(
+  private static final Hint BUILD_YOURSELF_HINT =
+      Hint.command("to build these wheels from source instead, run", "asaman", "sync");
+
+  static VerificationSummaryFormatter summarize(
       VerificationRunResult run,
       VerificationResultCounts counts,
       List<WheelsWithSameFindings> repositoryComparisons) {
     VerificationSummaryFormatter formatter =
-        new VerificationSummaryFormatter(run, counts, new ArrayList<>());
+        new VerificationSummaryFormatter(run, counts, new ArrayList<>(), new LinkedHashSet<>());
     run.coverage()
         .wheelDirectory()
         .ifPresentOrElse(
             formatter::addLocalWheelSummary,
             () -> formatter.addSourceComparisonSummary(repositoryComparisons));
-    return List.copyOf(formatter.lines);
+    return formatter;
   }
 
   private void addLocalWheelSummary(Path wheelDirectory) {
@@ -83,7 +91,9 @@ record VerificationSummaryFormatter(
     lines.addAll(RebuildInputsFormatter.formatLines(run.results()));
     addWheelCountLine(
         unprovenWheels.size(),
-        "the machine code of %s is not proven; to fail then, add --require equivalent");
+        "the machine code of %s is not proven to match the source",
+        Hint.of("to see why machine code is not proven, pass `-v`"),
+        Hint.of("to fail on unproven machine code, pass `--require equivalent`"));
     addReleaseList(
         "source distribution not in the index: ",
         allResults().filter(wheel -> DistributionFileId.isSdist(wheel.artifact().filename())));
@@ -91,14 +101,14 @@ record VerificationSummaryFormatter(
     addAcceptedFindingCount();
     addUncheckedMachineCode();
     addReleaseList(
-        "passes by a rebuild in this machine's cache, and may fail elsewhere: ",
+        "passes because of a cached rebuild, and may fail on other machines: ",
         passingResults()
             .filter(wheel ->
                 run.coverage().isQuickCheck()
                     && wheel.wheelComparison() instanceof RebuildCheckResult
                     && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true)));
     addReleaseList(
-        "rebuilt with the packages of conda-forge that its source pins (-v lists them): ",
+        "rebuilt with the conda-forge packages that its source locks (`-v` lists them): ",
         allResults()
             .filter(wheel ->
                 wheel.localRebuild().recipe().flatMap(RebuildRecipe::hermetic).isPresent()));
@@ -106,7 +116,8 @@ record VerificationSummaryFormatter(
         quickCheckedResults(
                 quickCheck -> quickCheck.isExplainedBySdist() && quickCheck.hasDynamicFileList())
             .count(),
-        "not checked in %s: whether the build's own code would choose the same files; a rebuild checks that");
+        "not checked in %s: whether the build script selects the same files",
+        Hint.of("to check the selection of files, rebuild with `asaman verify` (no `--quick`)"));
     addRepositoryResults(repositoryComparisons);
     addTrustedBuilderResults();
     addCoverage();
@@ -119,12 +130,12 @@ record VerificationSummaryFormatter(
         "compared with a build of its commit, as its source distribution does not build: ",
         allResults().filter(wheel -> wheel.hasCause(MismatchOrFailureCause.FROM_COMMIT)));
     addReleaseList(
-        "compiled, which is no proof: ",
+        "compiled differently, so not proven to match the source: ",
         passingResults().filter(wheel -> wheel.matchLevel() == WheelMatchLevel.COMPILED));
     for (WheelVerificationResult wheel : unprovenWheels) {
       String reason =
           wheel.wheelComparison().remarks().stream().findFirst().orElse(wheel.summary());
-      addLineIfAbsent("  " + wheel.displayName() + ": " + reason + "; -v shows more");
+      addLineIfAbsent("  " + wheel.displayName() + ": " + reason);
     }
     addMachineCodeHints();
     allResults().forEach(this::addPublisherChange);
@@ -155,7 +166,7 @@ record VerificationSummaryFormatter(
     Predicate<WheelVerificationResult> isOnlyBinary =
         wheel -> wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED);
     addReleaseList(
-        "machine code and bundled libraries are not proved, only checked by hash: ",
+        "machine code and bundled libraries are not proven, only checked by hash: ",
         uncheckedWheels.stream().filter(isOnlyBinary));
     List<WheelVerificationResult> wheelsWithSdist =
         uncheckedWheels.stream().filter(isOnlyBinary.negate()).toList();
@@ -166,8 +177,8 @@ record VerificationSummaryFormatter(
                   pluralize(wheelsWithSdist.size(), "wheel"),
                   wheelsWithSdist.size() == 1 ? "s" : "",
                   formatPackageNames(wheelsWithSdist.stream())));
-      lines.add(
-          "  check it with asaman verify --machine-code, or build your own wheels with asaman sync");
+      hints.add(Hint.of("to check machine code, run `asaman verify` with `--machine-code`"));
+      hints.add(BUILD_YOURSELF_HINT);
     }
     String packagesWithoutSdist =
         formatPackageNames(
@@ -177,9 +188,9 @@ record VerificationSummaryFormatter(
                         && wheel.artifact().isPlatformSpecificWheel()));
     if (!packagesWithoutSdist.isEmpty()) {
       lines.add(
-          "machine code without a source distribution was not checked: "
-              + packagesWithoutSdist
-              + "; trust the publisher, or build it from its repository");
+          "machine code without a source distribution was not checked: " + packagesWithoutSdist);
+      hints.add(
+          Hint.of("build such a package from its repository, unless you trust its publisher"));
     }
   }
 
@@ -194,20 +205,23 @@ record VerificationSummaryFormatter(
   private void addMachineCodeHints() {
     allResults()
         .forEach(wheel ->
-            wheel
-                .localRebuild()
-                .manylinuxImage()
-                .ifPresent(image ->
-                    addLineIfAbsent(
-                        "%s names the compiler of %s; choose such an image, and run asaman verify %s --machine-code --root oci://REGISTRY/pypa/%2$s_x86_64@sha256:DIGEST"
-                            .formatted(
-                                wheel.displayName(),
-                                image,
-                                wheel.displayName().replace(" ", "==")))));
+            wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image)));
     if (allResults().anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN))) {
-      lines.add(
-          "to do without unproven machine code, build those wheels yourself with asaman sync");
+      hints.add(BUILD_YOURSELF_HINT);
     }
+  }
+
+  private void addImageHint(WheelVerificationResult wheel, String image) {
+    addLineIfAbsent(wheel.displayName() + " names the compiler of the image " + image);
+    hints.add(
+        Hint.snippet(
+            "to rebuild in such an image, fill in its REGISTRY and DIGEST and run",
+            List.of(
+                "asaman verify "
+                    + ShellQuoter.quote(wheel.displayName().replace(" ", "=="))
+                    + " --machine-code --root oci://REGISTRY/pypa/"
+                    + image
+                    + "_x86_64@sha256:DIGEST")));
   }
 
   /// Adds the line with the result counts. Published wheels in a directory of locally built wheels
@@ -224,10 +238,10 @@ record VerificationSummaryFormatter(
       VerificationRunResult partialRun = new VerificationRunResult(entries, run.coverage());
       VerificationSummaryFormatter formatter =
           new VerificationSummaryFormatter(
-              partialRun, VerificationResultCounts.of(partialRun), lines);
+              partialRun, VerificationResultCounts.of(partialRun), lines, hints);
       if (formatter.counts.wheels() > 0 || !formatter.formatNonPackageFailures().isEmpty()) {
         lines.add(
-            (isPublished ? "as published: " : "")
+            (isPublished ? "published wheels: " : "")
                 + (formatter.counts.wheels() == 0
                         && formatter
                             .allResults()
@@ -318,7 +332,7 @@ record VerificationSummaryFormatter(
         .filter(VerificationResultCounts::isNonPackageFailure)
         .map(failure ->
             failure.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
-                ? "; some generated files do not fit your lock and settings"
+                ? "; some generated files do not match the project"
                 : failure.matchLevel() == WheelMatchLevel.DIFFERS
                     ? "; some files belong to no package"
                     : "; pyvenv.cfg leads to code that was not checked")
@@ -345,7 +359,8 @@ record VerificationSummaryFormatter(
     addWheelCountLine(
         allResults().filter(wheel -> !wheel.notes().isEmpty()).count(),
         pluralize(filesWithNotes.size(), "note")
-            + " on %s: differences that look harmless, or a commit that was not built; -v lists them, --strict fails them");
+            + " on %s: differences that look harmless, or a commit that was not built",
+        Hint.of("pass `-v` to list the notes, or `--strict` to fail on them"));
   }
 
   private void addAcceptedFindingCount() {
@@ -467,7 +482,7 @@ record VerificationSummaryFormatter(
     String skippedItems =
         String.join(
             ", ", VerificationCoverageFormatter.describeSkippedItems(run.coverage()).values());
-    String suffix = skippedItems.isEmpty() ? "" : "; left out: " + skippedItems;
+    String suffix = skippedItems.isEmpty() ? "" : "; skipped: " + skippedItems;
     run.coverage().pythonVersion().ifPresent(python -> lines.add("for Python " + python + suffix));
     for (LoosenedVerificationSetting change :
         run.coverage().baseline().map(SettingsLoosenedSinceBaseline::settings).orElse(List.of())) {
@@ -526,12 +541,12 @@ record VerificationSummaryFormatter(
       lines.add(
           "new in "
               + releaseWheels.getFirst().displayName()
-              + ", worth a look and no proof of anything:");
+              + " (worth a review, but not necessarily harmful):");
       headlines.stream().limit(MAX_LISTED_CAPABILITIES).forEach(line -> lines.add("  " + line));
     }
     if (headlines.size() > MAX_LISTED_CAPABILITIES) {
-      lines.add(
-          "  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more; --json FILE has all");
+      lines.add("  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more");
+      hints.add(Hint.of("to list everything that is new, pass `--json` with a file name"));
     }
   }
 
@@ -561,8 +576,9 @@ record VerificationSummaryFormatter(
 
   /// Adds `template` with `%s` replaced by a count such as `3 wheels`. Adds nothing if `wheelCount`
   /// is 0.
-  private void addWheelCountLine(long wheelCount, String template) {
+  private void addWheelCountLine(long wheelCount, String template, Hint... lineHints) {
     if (wheelCount > 0) {
+      hints.addAll(List.of(lineHints));
       lines.add(template.replace("%s", pluralize(wheelCount, "wheel")));
     }
   }

@@ -1,25 +1,25 @@
 package org.asaman.apps.report;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingPreviewLineSelector;
-import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Prints a verification report as plain text: the summary, followed by each failing wheel.
-///
-/// @param linePrinter prints one line; it must escape control characters, because lines contain
-///   untrusted text
-public record VerificationTextFormatter(
-    Consumer<String> linePrinter, boolean quiet, boolean verbose) {
+public record VerificationTextFormatter(TextReportOutput output, boolean quiet, boolean verbose) {
+  private static final String INDENT = "  ";
   private static final int MAX_WHEELS = 40;
+  private static final int MAX_LOG_LINES = 5;
   private static final int MAX_PREVIEW_LINES = 3;
   private static final int MAX_LOW_RISK_FILES = 3;
   private static final int MAX_HIGH_RISK_FILES = 10;
@@ -28,13 +28,14 @@ public record VerificationTextFormatter(
   public void print(VerificationReport report) {
     List<WheelsWithSameFindings> failures = report.failuresByRelease();
     if (!quiet) {
-      report.summary().forEach(linePrinter);
+      report.summaryLines().forEach(output.prose());
       List<String> verifiedReleases = report.formatVerifiedReleases();
       if (!verbose && verifiedReleases.size() <= MAX_LISTED_COMMITS) {
-        verifiedReleases.forEach(linePrinter);
+        verifiedReleases.forEach(output.prose());
       }
+      report.summaryHints().forEach(output.hint());
       if (!report.failures().isEmpty()) {
-        linePrinter.accept("");
+        printProse("");
       }
     }
     int subjectWidth =
@@ -45,37 +46,37 @@ public record VerificationTextFormatter(
         shownFailures.stream()
             .mapToInt(group -> group.resultLabel().toString().length())
             .reduce(9, Math::max);
-    String rowFormat = "%-" + labelWidth + "s %-" + Math.min(subjectWidth, 40) + "s  %s";
-    for (WheelsWithSameFindings group : shownFailures) {
-      linePrinter.accept(
-          rowFormat.formatted(group.resultLabel(), group.subject(), group.summary()));
-      String indent = " ".repeat(labelWidth + 1);
-
-      if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
-        linePrinter.accept(indent + "in " + group.formatFileNames());
+    String headingFormat = "%-" + labelWidth + "s %-" + Math.min(subjectWidth, 40) + "s  ";
+    for (int i = 0; i < shownFailures.size(); i++) {
+      WheelsWithSameFindings group = shownFailures.get(i);
+      printFailure(report, group, headingFormat.formatted(group.resultLabel(), group.subject()));
+      // Consecutive failures with the same advice share one copy of it.
+      boolean isLast = i == shownFailures.size() - 1;
+      List<Hint> hints = group.hints();
+      if (isLast || !hints.equals(shownFailures.get(i + 1).hints())) {
+        hints.forEach(output.hint());
+        if (!isLast) {
+          printProse("");
+        }
       }
-      printFindings(group, indent);
-      group
-          .formatBuildHookNote()
-          .ifPresent(buildHookNote -> linePrinter.accept(indent + buildHookNote));
-      group.formatRepositoryAndCommit().ifPresent(source -> linePrinter.accept(indent + source));
     }
     if (failures.size() > shownFailures.size()) {
-      linePrinter.accept("and " + (failures.size() - MAX_WHEELS) + " more; --html FILE shows all");
+      printProse("and " + (failures.size() - MAX_WHEELS) + " more");
+      output.hint().accept(Hint.of("to list all failures, pass `-v`"));
     }
     report
         .formatMissingSdistSummary()
         .ifPresent(line ->
-            linePrinter.accept(
+            printProse(
                 ("%-" + labelWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
     if (!quiet) {
-      printHints(VerificationFailureHints.forFailures(report.failures()));
+      printGeneralHints(report);
     }
     if (verbose) {
       VerificationCoverageFormatter.describeSkippedItems(report.coverage())
           .forEach((reason, description) -> {
-            printParagraph("left out: " + description);
-            report.coverage().skippedNames(reason).forEach(name -> linePrinter.accept("  " + name));
+            printParagraph("skipped: " + description);
+            report.coverage().skippedNames(reason).forEach(name -> printProse("  " + name));
           });
       Map<VerificationFinding, String> firstFileByFinding = new HashMap<>();
       report.details().forEach(detail -> printDetail(detail, firstFileByFinding));
@@ -83,29 +84,65 @@ public record VerificationTextFormatter(
   }
 
   private void printParagraph(String line) {
-    linePrinter.accept("");
-    linePrinter.accept(line);
+    printProse("");
+    printProse(line);
   }
 
-  private void printHints(VerificationFailureHints hints) {
-    hints
-        .rebuildHint()
-        .ifPresent(
-            hint -> printParagraph(hint.oneLine() + (verbose ? "" : " -v shows the whole files.")));
-    hints.repositoryHints().forEach(hint -> printParagraph(hint.oneLine()));
-    if (!hints.ruleIds().isEmpty()) {
-      printParagraph(FindingTypeDocumentation.formatManualLinks(hints.ruleIds()));
-    } else if (hints.canAccept()) {
-      linePrinter.accept("");
+  private void printProse(String text) {
+    output.prose().accept(text);
+  }
+
+  private void printVerbatim(String line) {
+    output.verbatim().accept(line);
+  }
+
+  private void printFailure(
+      VerificationReport report, WheelsWithSameFindings group, String heading) {
+    Message message = group.message();
+    if (heading.length() + message.summary().length() <= output.width()) {
+      printProse(heading + message.summary());
+    } else {
+      printVerbatim(heading.stripTrailing());
+      printProse(INDENT + message.summary());
     }
-    if (hints.canAccept()) {
-      linePrinter.accept(VerificationFailureHints.ACCEPT_HINT);
+    message.causes().forEach(cause -> printProse(INDENT + "cause: " + cause));
+    // After a cause, the end of a log is enough. `--verbose` shows the rest among the details.
+    int skippedLines =
+        message.causes().isEmpty() ? 0 : Math.max(0, message.output().size() - MAX_LOG_LINES);
+    message.output().stream().skip(skippedLines).forEach(line -> printProse(INDENT + "| " + line));
+    message.details().forEach(detail -> printProse(INDENT + detail));
+    if (report.hasOtherWheelsInRelease(group.artifact()) && !group.formatFileNames().isEmpty()) {
+      printProse(INDENT + "in " + group.formatFileNames());
+    }
+    printFindings(group);
+    group.formatBuildHookNote().ifPresent(note -> printProse(INDENT + note));
+    group.formatRepositoryAndCommit().ifPresent(source -> printProse(INDENT + source));
+  }
+
+  private void printGeneralHints(VerificationReport report) {
+    VerificationFailureHints advice = VerificationFailureHints.forReport(report);
+    List<Hint> hints = new ArrayList<>(advice.fixes());
+    if (!verbose && report.failures().stream().anyMatch(group -> !group.findings().isEmpty())) {
+      hints.add(Hint.of("to see every difference, pass `-v`"));
+    }
+    if (advice.canAccept()) {
+      hints.add(VerificationFailureHints.ACCEPT_HINT);
+    }
+    if (!advice.ruleIds().isEmpty()) {
+      hints.add(
+          Hint.of(
+              "read more in asaman's manual: "
+                  + FindingTypeDocumentation.formatManualLinks(advice.ruleIds())));
+    }
+    if (!hints.isEmpty()) {
+      printProse("");
+      hints.forEach(output.hint());
     }
   }
 
   /// Prints the group's most severe findings and counts the rest, so that the user knows how many
   /// files allowing the wheel would cover.
-  private void printFindings(WheelsWithSameFindings group, String indent) {
+  private void printFindings(WheelsWithSameFindings group) {
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =
         FindingExcerptFormatter.groupByDirectory(findings);
@@ -118,12 +155,14 @@ public record VerificationTextFormatter(
       List<VerificationFinding> similarFindings = findingGroups.get(shownCount);
       VerificationFinding firstFinding = similarFindings.getFirst();
       if (shownCount > 0 || !group.summaryNamesFirstFile()) {
-        linePrinter.accept(indent + FindingExcerptFormatter.formatHeadline(similarFindings));
+        printProse(INDENT + FindingExcerptFormatter.formatHeadline(similarFindings));
       }
       if (shownCount == 0 || firstFinding.executionRisk() != FileExecutionRisk.DATA) {
         FindingExcerptFormatter.formatPreview(
-                firstFinding, shownCount == 0 || isHighRisk(firstFinding) ? MAX_PREVIEW_LINES : 1)
-            .forEach(previewLine -> linePrinter.accept(indent + "  " + previewLine));
+                firstFinding,
+                group.diffLabels(),
+                shownCount == 0 || isHighRisk(firstFinding) ? MAX_PREVIEW_LINES : 1)
+            .forEach(previewLine -> printVerbatim(INDENT + INDENT + previewLine));
       }
       shownCount++;
     }
@@ -136,8 +175,7 @@ public record VerificationTextFormatter(
                 findingGroups.stream().skip(shownCount).flatMap(List::stream))
             .toList();
     if (!omittedFindings.isEmpty()) {
-      linePrinter.accept(
-          indent + FindingExcerptFormatter.formatOmittedFiles(omittedFindings) + "; -v shows all");
+      printProse(INDENT + FindingExcerptFormatter.formatOmittedFiles(omittedFindings));
     }
   }
 
@@ -149,39 +187,39 @@ public record VerificationTextFormatter(
   private void printDetail(
       VerificationReport.ComparisonDetail detail,
       Map<VerificationFinding, String> firstFileByFinding) {
-    String diffLegend =
-        detail.findings().isEmpty() ? "" : " (- published, + " + detail.referenceLabel() + ")";
-    printParagraph(detail.title() + diffLegend);
-    detail.lines().forEach(line -> linePrinter.accept("  " + line));
+    Optional<DiffSideLabels> titleLabels =
+        detail.findings().stream().findFirst().map(detail.labels()::forFinding);
+    printParagraph(
+        detail.title() + titleLabels.map(labels -> " " + labels.formatLegend()).orElse(""));
+    detail.lines().forEach(line -> printProse("  " + line));
     for (VerificationFinding finding : detail.findings()) {
-      linePrinter.accept(
+      DiffSideLabels labels = detail.labels().forFinding(finding);
+      printProse(
           "  "
               + FindingExcerptFormatter.formatFileName(finding)
               + ": "
               + ResultAndFindingFormatter.describeFinding(finding)
-              + (finding.type() == FindingType.CHANGED_SINCE_ACCEPTED
-                  ? " (- published, + accepted)"
-                  : ""));
+              + (titleLabels.equals(Optional.of(labels)) ? "" : " " + labels.formatLegend()));
       String earlierFileName =
           finding.excerpt().isEmpty()
               ? null
               : firstFileByFinding.putIfAbsent(finding, detail.filename());
       if (earlierFileName != null) {
-        linePrinter.accept("      see " + earlierFileName + " above");
+        printProse("      see " + earlierFileName + " above");
         continue;
       }
       for (ArchiveDifference listing : finding.disassemblyDiffs()) {
-        linePrinter.accept("    " + listing.place() + " (published | rebuilt)");
-        listing.lines().forEach(line -> linePrinter.accept("      " + line));
+        printProse("    " + listing.place() + " (" + labels.checked() + " | rebuilt)");
+        listing.lines().forEach(line -> printVerbatim("      " + line));
       }
       FindingPreviewLineSelector.findChangedLines(finding)
           .limit(finding.isMismatch() ? Long.MAX_VALUE : 10)
-          .forEach(line -> linePrinter.accept("      " + line));
+          .forEach(line -> printVerbatim("      " + line));
       finding
           .excerpt()
           .ifPresent(excerpt ->
               FindingExcerptFormatter.formatWithLineNumbers(excerpt)
-                  .forEach(line -> linePrinter.accept("    " + line)));
+                  .forEach(line -> printVerbatim("    " + line)));
     }
   }
 }

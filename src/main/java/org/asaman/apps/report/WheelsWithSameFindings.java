@@ -11,6 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DistributionFileId;
@@ -32,12 +34,15 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// A group of wheels from one release that have the same verification result and findings. Reports
 /// show the group as a single entry.
 ///
+/// @param message what went wrong
+/// @param summaryNamesFirstFile true if the message's summary is the first finding's headline
 /// @param findings the findings that the user has not accepted, most severe first
 public record WheelsWithSameFindings(
     List<WheelWithPolicyDecisions> wheels,
     VerificationPolicyDecision<?> decision,
     VerificationResultLabel resultLabel,
-    String summary,
+    Message message,
+    boolean summaryNamesFirstFile,
     List<VerificationFinding> findings) {
   static final Comparator<WheelsWithSameFindings> WORST_FIRST =
       Comparator.comparing((WheelsWithSameFindings group) -> !group.hasDifferences())
@@ -92,8 +97,8 @@ public record WheelsWithSameFindings(
         groups.stream().flatMap(group -> group.wheels.stream()).toList(),
         firstGroup.decision,
         firstGroup.resultLabel,
-        FindingExcerptFormatter.formatHeadline(findings.getFirst())
-            + ResultAndFindingFormatter.formatMoreFilesSuffix(findings.size() - 1),
+        summarizeFindings(findings, findings.size()),
+        true,
         findings);
   }
 
@@ -106,12 +111,21 @@ public record WheelsWithSameFindings(
           VerificationPolicyDecision<GitRepositoryCheckResult> decision =
               groupWheels.getFirst().repositoryDecision().orElseThrow();
           GitRepositoryCheckResult repositoryResult = decision.remainingResult();
+          List<String> problems =
+              repositoryResult.problems().stream()
+                  .map(GitRepositoryCheckResult.RepositoryProblem::describe)
+                  .toList();
+          List<VerificationFinding> findings = repositoryResult.blockingFindings();
           return new WheelsWithSameFindings(
               groupWheels,
               decision,
               repositoryResult.label(),
-              repositoryResult.summary(),
-              repositoryResult.blockingFindings());
+              problems.isEmpty()
+                  ? Message.of(repositoryResult.summary())
+                  : Message.of(problems.getFirst())
+                      .withDetails(problems.subList(1, problems.size())),
+              problems.isEmpty() && !findings.isEmpty(),
+              findings);
         })
         .sorted(Comparator.comparing(group -> FindingExcerptFormatter.highestRisk(group.findings)))
         .toList();
@@ -130,20 +144,8 @@ public record WheelsWithSameFindings(
         wheel.matchLevel() == WheelMatchLevel.DIFFERS
             && finding.category().matchLevel() == WheelMatchLevel.REPACKED);
     findings.sort(VerificationFinding.WORST_FIRST);
-    return new WheelsWithSameFindings(
-        groupWheels,
-        decision,
-        wheel.wheelComparison().label(),
-        formatSummary(wheel, decision.violations(), findings),
-        findings);
-  }
-
-  /// Returns a one-line summary of the wheel's failure. The wheel's original summary is replaced
-  /// when it could name a finding that the user has accepted.
-  private static String formatSummary(
-      WheelVerificationResult wheel,
-      ViolationsByAcceptance violations,
-      List<VerificationFinding> findings) {
+    ViolationsByAcceptance violations = decision.violations();
+    // The wheel's own summary could name a finding that the user has accepted.
     boolean needsNewSummary =
         !violations.acceptedViolations().isEmpty()
             || findings.stream()
@@ -151,30 +153,94 @@ public record WheelsWithSameFindings(
                 .anyMatch(
                     Set.of(FindingType.CHANGED_SINCE_ACCEPTED, FindingType.NEW_IN_UPDATE)
                         ::contains);
-    if (needsNewSummary
-        && !violations.unacceptedViolations().isEmpty()
-        && violations.unacceptedViolations().stream()
-            .allMatch(violation -> violation.finding().isPresent())) {
-      return FindingExcerptFormatter.formatHeadline(findings.getFirst())
-          + ResultAndFindingFormatter.formatMoreFilesSuffix(findings.size() - 1);
-    }
-    if (wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+    WheelToSdistStageResult comparison = wheel.wheelComparison();
+    boolean namesFirstFile =
+        needsNewSummary
+            && !violations.unacceptedViolations().isEmpty()
+            && violations.unacceptedViolations().stream()
+                .allMatch(violation -> violation.finding().isPresent());
+    Message message;
+    if (namesFirstFile) {
+      message = summarizeFindings(findings, findings.size());
+    } else if (comparison instanceof QuickCheckResult quickCheck
         && (quickCheck.isExplainedBySdist() || (needsNewSummary && findings.isEmpty()))) {
-      return "only a rebuild can give the result that you require: run without --quick";
+      message =
+          Message.of(
+              "only a rebuild can give the result that you require",
+              Hint.of("run `asaman verify` without `--quick`"));
+    } else {
+      namesFirstFile = !findings.isEmpty() && isDescribedBy(comparison, findings.getFirst());
+      message =
+          addSdistAndVoteDetails(
+              wheel,
+              namesFirstFile
+                  ? summarizeFindings(
+                      findings, findings.stream().filter(VerificationFinding::isMismatch).count())
+                  : comparison.explanation().orElse(Message.of(comparison.summary())));
     }
-    List<String> parts = new ArrayList<>(List.of(wheel.summary()));
+    return new WheelsWithSameFindings(
+        groupWheels, decision, comparison.label(), message, namesFirstFile, findings);
+  }
+
+  /// Returns true if `finding` is the main reason why the comparison failed.
+  private static boolean isDescribedBy(
+      WheelToSdistStageResult comparison, VerificationFinding finding) {
+    return comparison.explanation().isEmpty()
+        && (comparison instanceof QuickCheckResult
+            || comparison.matchLevel() == WheelMatchLevel.DIFFERS)
+        && comparison.findingsWithoutNotes().indexOf(finding) == 0
+        && !VerificationFinding.isProvenExceptBundledLibraries(comparison.findings());
+  }
+
+  private static Message summarizeFindings(List<VerificationFinding> findings, long fileCount) {
+    return Message.of(
+        FindingExcerptFormatter.formatHeadline(findings.getFirst())
+            + ResultAndFindingFormatter.formatMoreFilesSuffix(fileCount - 1));
+  }
+
+  private static Message addSdistAndVoteDetails(WheelVerificationResult wheel, Message message) {
+    List<String> details = new ArrayList<>();
     wheel
         .publication()
         .lastVersionWithSdist()
-        .ifPresent(version -> parts.add(version + " had one"));
+        .ifPresent(version -> details.add("version " + version + " had one"));
     wheel
         .votes()
         .filter(votes ->
             !votes.reachesQuorum()
                 && (!votes.confirmingVotes().isEmpty() || !votes.includesLocalRebuild()))
-        .ifPresent(votes -> parts.add(votes.toString()));
-    parts.remove("");
-    return String.join("; ", parts);
+        .ifPresent(votes -> details.add(votes.toString()));
+    return message.summary().isEmpty()
+        ? message.withSummary(String.join("; ", details))
+        : message.withDetails(details);
+  }
+
+  /// Returns the failure with its causes and hints as one line.
+  String summary() {
+    return repositoryResult()
+        .map(GitRepositoryCheckResult::summary)
+        .orElseGet(() -> ResultAndFindingFormatter.toSummary(message));
+  }
+
+  String summaryWithoutHints() {
+    return ResultAndFindingFormatter.toSummary(message.withoutHints());
+  }
+
+  /// Returns the advice for this failure. [VerificationFailureHints] has the advice for all.
+  List<Hint> hints() {
+    return message.hints().isEmpty() && !canBeAccepted()
+        ? MustFixFailureHints.findRequiredFix(this).map(Message::hints).orElse(List.of())
+        : message.hints();
+  }
+
+  boolean canBeAccepted() {
+    return !decision.violations().unacceptedViolations().isEmpty();
+  }
+
+  DiffSideLabels diffLabels() {
+    return repositoryResult().isPresent()
+        ? DiffSideLabels.PUBLISHED_AND_SOURCE
+        : DiffSideLabels.forWheel(firstResult());
   }
 
   private List<?> groupingKey() {
@@ -183,7 +249,7 @@ public record WheelsWithSameFindings(
     return List.of(
         subject(),
         resultLabel,
-        summary,
+        summary(),
         decision.status(),
         requirementLocation(),
         comparableFindings);
@@ -253,12 +319,6 @@ public record WheelsWithSameFindings(
     return decision.status() == PolicyDecisionStatus.UNCONFIRMED;
   }
 
-  /// Returns true if the summary starts with the headline of the first finding.
-  boolean summaryNamesFirstFile() {
-    return !findings.isEmpty()
-        && summary.startsWith(FindingExcerptFormatter.formatHeadline(findings.getFirst()));
-  }
-
   /// Returns true if the summary has information that the list of findings lacks, so a report must
   /// print both.
   boolean needsSummary() {
@@ -302,7 +362,7 @@ public record WheelsWithSameFindings(
                 + (wheels.stream().map(entry -> of(List.of(entry)).groupingKey()).distinct().count()
                             > 1
                         && !findings.isEmpty()
-                    ? ", whose findings are not all the same; -v shows each"
+                    ? ", whose findings are not all the same"
                     : "");
     return repositoryResult()
         .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().filename())

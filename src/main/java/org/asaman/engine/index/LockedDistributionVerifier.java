@@ -19,6 +19,7 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -276,9 +277,8 @@ public final class LockedDistributionVerifier {
           Message.of(
                   "cannot confirm the locked file " + pin.filename(),
                   Hint.of("if the release was deleted from the index, find out why"),
-                  Hint.of(
-                      "then run `asaman sync --upgrade %1$s` or `asaman lock --upgrade %1$s`"
-                          .formatted(pin.release().name())))
+                  SyncedProjectHints.syncOrLock(
+                      "then run", "--upgrade", pin.release().name().value()))
               .at(pin.pinFile().path())
               .withCause("the index does not list " + pin.release().displayName()));
     } else if (!hasWarned.getAndSet(true)) {

@@ -374,8 +374,9 @@ public final class PackageIndexClient {
             new Problem.NotFound(
                 subject,
                 location + ", and nowhere else with its hash",
-                Hint.of(
-                    "name a folder that has it with --find-links DIR, or run asaman lock again")),
+                new Hint.Advice(
+                    "name a folder that has it with --find-links DIR, or run asaman lock again",
+                    "pass `--find-links` with a directory that has the file")),
             cause)
         : cause;
   }

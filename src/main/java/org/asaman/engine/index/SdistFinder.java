@@ -253,7 +253,8 @@ public record SdistFinder(PackageIndexClient index) {
                 : Hint.of("require a version that has an sdist: " + joinTruncated(versions))),
         Optional.of(
             new Problem.NotFound.Sdist(
-                (page.name().value() + " " + specifier).strip(), /* isUnlisted= */ false)));
+                (page.name().value() + " " + specifier).strip(),
+                Problem.NotFound.SdistStatus.NO_MATCH)));
   }
 
   private static String joinTruncated(Stream<?> items) {

@@ -38,6 +38,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -406,7 +407,8 @@ public record BuildLockStalenessReport(
         .map(difference ->
             Message.of(
                     "using the outdated build settings in " + file,
-                    Hint.of("to apply your current settings, run `asaman lock`"))
+                    SyncedProjectHints.unlessSynced(
+                        "to apply your current settings, run `asaman lock`"))
                 .withCause(difference.message()))
         .distinct();
   }

@@ -11,7 +11,10 @@ public sealed interface Hint {
   String text();
 
   /// Advice in words, such as "save the file as UTF-8".
-  record Advice(String text) implements Hint {}
+  ///
+  /// @param textForSync the text for a project that uses `asaman sync`; empty to omit the hint
+  ///   there. See [SyncedProjectHints].
+  record Advice(String text, String textForSync) implements Hint {}
 
   /// Advice with a command that runs as printed.
   ///
@@ -30,7 +33,7 @@ public sealed interface Hint {
   }
 
   static Hint of(String text) {
-    return new Advice(text);
+    return new Advice(text, text);
   }
 
   /// Returns one hint or none, as the argument for a `Hint...` parameter.
@@ -61,7 +64,7 @@ public sealed interface Hint {
   /// Returns the hint as one line, for outputs without `hint:` lines, such as a JSON field.
   default String oneLine() {
     return switch (this) {
-      case Advice(String text) -> text;
+      case Advice(String text, _) -> text;
       case Command(String text, List<String> arguments) ->
           text + " `" + String.join(" ", ShellQuoter.quoteCommand(arguments)) + "`";
       case Snippet(String text, List<String> lines) -> text + ": " + String.join(" ", lines);

@@ -90,7 +90,8 @@ public record Message(
     UnaryOperator<Hint> hintMapper =
         hint ->
             switch (hint) {
-              case Hint.Advice(String text) -> Hint.of(mapper.apply(text));
+              case Hint.Advice(String text, String textForSync) ->
+                  new Hint.Advice(mapper.apply(text), mapper.apply(textForSync));
               case Hint.Command(String text, List<String> arguments) ->
                   Hint.command(mapper.apply(text), lineMapper.apply(arguments));
               case Hint.Snippet(String text, List<String> lines) ->

@@ -96,9 +96,17 @@ public sealed interface Problem {
     public static final String SDIST = "source distribution";
 
     /// The requirement whose sdist is missing.
-    ///
-    /// @param isUnlisted true if the user's lock file lists no sdist, so no index was searched
-    public record Sdist(String requirement, boolean isUnlisted) {}
+    public record Sdist(String requirement, SdistStatus status) {}
+
+    /// The reason why an sdist is missing.
+    public enum SdistStatus {
+      /// The user's lock file lists no sdist, so no index was searched.
+      UNLISTED,
+      /// No index has an sdist that matches the requirement.
+      NO_MATCH,
+      /// The release has wheels on the index, but no sdist to verify them against.
+      UNPUBLISHED
+    }
 
     public NotFound(String description, String location, Hint... hints) {
       this(description, location, List.of(hints), Optional.empty());
@@ -109,7 +117,7 @@ public sealed interface Problem {
           SDIST + " of " + release,
           location,
           List.of(hints),
-          Optional.of(new Sdist(release, /* isUnlisted= */ false)));
+          Optional.of(new Sdist(release, SdistStatus.NO_MATCH)));
     }
 
     /// Returns the error for a requirement whose entry in the user's lock file lists only wheels.
@@ -118,7 +126,16 @@ public sealed interface Problem {
           SDIST + " of " + release,
           "in this file",
           List.of(hints),
-          Optional.of(new Sdist(release, /* isUnlisted= */ true)));
+          Optional.of(new Sdist(release, SdistStatus.UNLISTED)));
+    }
+
+    public static NotFound unpublishedSdist(String release, String location) {
+      return new NotFound(
+          SDIST, location, List.of(), Optional.of(new Sdist(release, SdistStatus.UNPUBLISHED)));
+    }
+
+    public boolean isUnpublishedSdist() {
+      return sdist.filter(missing -> missing.status() == SdistStatus.UNPUBLISHED).isPresent();
     }
 
     public boolean isMissingSdist() {

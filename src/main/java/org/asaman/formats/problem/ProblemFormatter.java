@@ -193,7 +193,7 @@ public final class ProblemFormatter {
     Message message =
         Message.of("cannot build " + sdist.requirement().replaceFirst(" ?===?", " "))
             .withHints(problem.hints());
-    return sdist.isUnlisted()
+    return sdist.status() == Problem.NotFound.SdistStatus.UNLISTED
         ? message.withCause(origin.orElse("the lock file") + " lists no source distribution for it")
         : message
             .withCause("no usable source distribution was found " + problem.location())

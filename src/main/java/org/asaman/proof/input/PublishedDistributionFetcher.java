@@ -118,7 +118,9 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
             wheel
                 .source()
                 .orElseThrow(() ->
-                    AsamanException.notFound(Problem.NotFound.SDIST, index.describeLocations())));
+                    new AsamanException(
+                        Problem.NotFound.unpublishedSdist(
+                            wheel.release().displayName(), index.describeLocations()))));
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
     VersionSpecifierSet specifier =
@@ -239,7 +241,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
       return new WheelAndSdist(wheel, sdist.file(), releaseHasNativeWheels);
     } catch (AsamanException e) {
       if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String location, _, _)) {
-        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, location), e);
+        throw new AsamanException(
+            Problem.NotFound.unpublishedSdist(release.displayName(), location), e);
       }
       throw e;
     }

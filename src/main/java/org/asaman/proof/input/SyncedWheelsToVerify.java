@@ -24,11 +24,11 @@ public record SyncedWheelsToVerify(
   ///
   /// @param rebuildResult the result of comparing the wheel with a rebuild; empty if no rebuild has
   ///   run yet
-  /// @param hint the advice to print if the wheel was modified
+  /// @param hints the advice to print if the wheel was modified
   public record LocallyBuiltWheel(
       WheelRebuildRequest rebuildRequest,
       Optional<WheelReproducibilityResult> rebuildResult,
-      Hint hint) {}
+      List<Hint> hints) {}
 
   /// A published wheel that is used instead of a local build because of `only-binary`.
   ///

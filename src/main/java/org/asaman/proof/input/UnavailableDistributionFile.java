@@ -37,20 +37,19 @@ public record UnavailableDistributionFile(
             hashes.size() == 1 && hash.algorithm().equals("sha256") ? hash.hex() : "");
     List<String> remarks =
         Stream.concat(
-                Stream.of(describe().oneLine()),
+                Stream.of(describe().withoutHints().oneLine()),
                 hashes.stream().skip(1).map(otherHash -> "also missing: " + otherHash))
             .toList();
     return WheelVerificationResult.of(
         artifact,
-        WheelToSdistStageResult.of(
-            release,
+        WheelToSdistStageResult.ofFailure(
             WheelMatchLevel.UNKNOWN,
+            describe(),
             List.of(
                 isValidName(filename)
                     ? MismatchOrFailureCause.NOT_IN_INDEX
                     : MismatchOrFailureCause.UNREADABLE),
-            remarks,
-            List.of()));
+            remarks));
   }
 
   /// Returns a message that explains why the file cannot be verified and, for a missing file, how

@@ -192,7 +192,7 @@ public final class VerifyTargetsParser {
         unverifiableResults.add(
             WheelVerificationResult.unknown(
                 DistributionFileId.ofName(name),
-                "has an invalid wheel file name; rename or remove it"));
+                Message.of("has an invalid wheel file name", Hint.of("rename or remove it"))));
       }
     }
   }

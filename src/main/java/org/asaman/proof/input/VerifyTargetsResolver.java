@@ -20,6 +20,7 @@ import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
@@ -251,16 +252,16 @@ public final class VerifyTargetsResolver {
       case RequirementTarget.Named namedTarget ->
           WheelVerificationResult.unknown(
               fallbackId,
-              "is not pinned to an exact version; write "
-                  + namedTarget.requirement().name()
-                  + "==VERSION");
+              Message.of(
+                  "is not pinned to an exact version",
+                  Hint.of("write " + namedTarget.requirement().name() + "==VERSION")));
       case RequirementTarget.Invalid invalidTarget ->
           WheelVerificationResult.unknown(
               invalidTarget
                   .name()
                   .map(name -> DistributionFileId.of(name, invalidTarget.version()))
                   .orElse(fallbackId),
-              ProblemFormatter.oneLine(invalidTarget.problem()));
+              ProblemFormatter.message(invalidTarget.problem()));
       case RequirementTarget.NonIndexDependency nonIndexTarget ->
           WheelVerificationResult.ofDirectReference(
               nonIndexTarget.project(), nonIndexTarget.version(), nonIndexTarget.source());
@@ -280,7 +281,8 @@ public final class VerifyTargetsResolver {
                               : target.toString())))
               .orElseGet(() ->
                   WheelVerificationResult.unknown(
-                      fallbackId, "has no package name; write it as `NAME @ URL`"));
+                      fallbackId,
+                      Message.of("has no package name", Hint.of("write it as `NAME @ URL`"))));
     };
   }
 }

@@ -68,7 +68,9 @@ public record GitRepositoryCheckResult(
           Stream.of(
                   tag.map("tag "::concat),
                   branch.map("branch "::concat),
-                  Optional.of(subdirectory).filter(name -> !name.isEmpty()).map("folder "::concat))
+                  Optional.of(subdirectory)
+                      .filter(name -> !name.isEmpty())
+                      .map("directory "::concat))
               .flatMap(Optional::stream)
               .collect(Collectors.joining(", "));
       return repositoryUrl
@@ -89,15 +91,15 @@ public record GitRepositoryCheckResult(
   /// identify each reason by a stable ID, such as `tag-moved`.
   public enum ProblemReason {
     OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
-    NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
+    NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch of the repository"),
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
     NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
     GENERATED(
         Status.UNKNOWN,
-        "the release seems to be generated: no folder of the repository declares this project"),
+        "the release seems to be generated: no directory of the repository declares this project"),
     NO_REPOSITORY(Status.UNKNOWN, "the release names no repository"),
     NEW_REPOSITORY(Status.UNKNOWN, "earlier releases do not confirm the repository"),
-    HOST_NOT_ALLOWED(Status.UNKNOWN, "the address is not https on a known code host"),
+    HOST_NOT_ALLOWED(Status.UNKNOWN, "the repository URL is not HTTPS on a known code host"),
     UNREACHABLE(Status.UNKNOWN, "could not fetch the repository"),
     SUBMODULE(Status.UNKNOWN, "could not fetch a submodule"),
     TOO_LARGE(Status.UNKNOWN, "the repository exceeds a limit"),

@@ -97,7 +97,7 @@ public record MachineCodeEquivalenceReport(
       case MALFORMED -> fileLabel + " is malformed";
       case UNSUPPORTED -> "the proof does not cover a feature of " + fileLabel;
       case REBUILT_WITHOUT_STRUCTURE ->
-          "no proof, as " + rebuiltLabel + " lacks symbols or the linker's relocations";
+          "no proof, as " + rebuiltLabel + " is missing symbols or the linker's relocations";
       case FUNCTIONS -> "the functions differ";
       case START_UP_CODE -> "the start-up code of " + fileLabel + " is unknown";
       case DATA -> "data differs";

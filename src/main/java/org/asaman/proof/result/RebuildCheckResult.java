@@ -1,6 +1,8 @@
 package org.asaman.proof.result;
 
 import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.problem.Message;
 
 /// The result of comparing a wheel with a reference wheel. The reference is a local rebuild, a
 /// trusted builder's rebuild, or a file from the index or the user's wheel directory.
@@ -15,8 +17,28 @@ public record RebuildCheckResult(
     boolean passesWithNotes,
     List<MismatchOrFailureCause> causes,
     List<String> remarks,
-    List<VerificationFinding> findings)
+    List<VerificationFinding> findings,
+    Optional<Message> explanation)
     implements WheelToSdistStageResult {
+  public RebuildCheckResult(
+      WheelMatchLevel matchLevel,
+      String summary,
+      boolean timestampsCopied,
+      boolean passesWithNotes,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    this(
+        matchLevel,
+        summary,
+        timestampsCopied,
+        passesWithNotes,
+        causes,
+        remarks,
+        findings,
+        Optional.empty());
+  }
+
   /// Creates the result for a rebuilt wheel that is identical to the published wheel except for
   /// file timestamps.
   public static RebuildCheckResult ofMatchExceptTimestamps(
@@ -36,6 +58,13 @@ public record RebuildCheckResult(
   @Override
   public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
     return new RebuildCheckResult(
-        matchLevel, summary, timestampsCopied, passesWithNotes, causes, remarks, newFindings);
+        matchLevel,
+        summary,
+        timestampsCopied,
+        passesWithNotes,
+        causes,
+        remarks,
+        newFindings,
+        explanation);
   }
 }

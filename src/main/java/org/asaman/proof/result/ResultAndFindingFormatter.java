@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.formats.requirements.Release;
+import org.asaman.formats.problem.Message;
 
 /// Formats verification results and findings as one-line messages. The messages are also stored in
 /// signed attestations and by the server.
@@ -34,9 +34,16 @@ public final class ResultAndFindingFormatter {
     return (hasNotes ? "passes with notes; otherwise " : "") + summary;
   }
 
+  /// Returns a failure with its causes, details and hints as one line.
+  public static String toSummary(Message failure) {
+    List<String> parts = new ArrayList<>(List.of(failure.withoutHints().oneLine()));
+    failure.details().forEach(detail -> parts.add(detail.strip()));
+    failure.hints().forEach(hint -> parts.add(hint.oneLine()));
+    return String.join("; ", parts);
+  }
+
   /// Returns a one-line summary of a verification result, or an empty string if the wheel matches.
   static String formatSummary(
-      Release release,
       WheelMatchLevel matchLevel,
       List<VerificationFinding> findings,
       List<String> remarks,
@@ -55,14 +62,7 @@ public final class ResultAndFindingFormatter {
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
               ? summarizeWorstFinding(findings)
-              : remarks.stream()
-                  .map(remark ->
-                      remark
-                          .replaceFirst("^\\Q" + release.displayName() + ": \\E", "")
-                          .replaceFirst(
-                              "^source distribution: not found", "has no source distribution"))
-                  .findFirst()
-                  .orElseGet(() -> causes.getFirst().description());
+              : remarks.stream().findFirst().orElseGet(() -> causes.getFirst().description());
     };
   }
 
@@ -101,54 +101,55 @@ public final class ResultAndFindingFormatter {
       case CHANGED_FILE -> describeChangedFile(finding, "the source");
       case MACHINE_CODE -> describeChangedMachineCode(finding);
       case OTHER_COMPILER -> describeSectionDifferences(finding.differences());
-      case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
+      case EQUIVALENT_CODE -> "is not byte-identical to the rebuilt file";
       case BUNDLED_LIBRARY ->
-          "is a library of another system, added after the build"
+          "is a shared library that was bundled after the build"
               + finding
                   .fingerprint()
                   .map(fingerprint -> " (sha256:" + fingerprint.sha256() + ")")
                   .orElse("");
-      case ENTRY_POINTS -> "defines other commands or plug-ins" + formatDetailSuffix(finding);
+      case ENTRY_POINTS ->
+          "defines different entry points than the source" + formatDetailSuffix(finding);
       case REQUIREMENTS ->
-          "requires other packages or another Python" + formatDetailSuffix(finding);
+          "declares different requirements than the source" + formatDetailSuffix(finding);
       case SOURCE_FILE ->
           finding.existsInReference()
-              ? "is as in the source distribution, but a rebuild changes it"
+              ? "matches the source distribution, but a rebuild changes it"
               : "is in the source distribution, but a rebuild leaves it out";
       case MISSING_CONTENT ->
           finding.existsInPublished()
-              ? "lacks lines that the source gives"
+              ? "is missing lines that the source has"
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
       case METADATA, ENTRY_POINTS_FORMAT ->
           finding.headlineDetail().isPresent()
-              ? "has another spelling or order, which installers may act on"
+              ? "differs in spelling or order, which may affect installers"
               : "describes the package differently";
       case WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT -> "describes the package differently";
       case TEMPLATE -> "differs only in what a build tool writes from a template";
-      case STRAY_FILE -> "is outside what the settings build or install";
+      case STRAY_FILE -> "is neither built nor installed by the project";
       case UNUSED_FILE -> "is left out, and the package does not need it";
       case COPY -> "is a copy of another file of the source";
       case BUILT_CODE -> "is machine code that the project declares";
       case EMPTY_MARKER -> "is an empty file that a rebuild does not have";
       case PURE_FALLBACK -> "is compiled by a rebuild, and left out of this pure wheel";
       case HIDDEN_FILE -> "is a hidden file that only a rebuild has";
-      case LINE_ENDS -> "differs only in line ends";
+      case LINE_ENDS -> "differs only in line endings";
       case FILE_TYPE -> "is a link in only one of the two wheels";
-      case EXECUTABLE_BIT -> "has another executable bit than its source gives";
+      case EXECUTABLE_BIT -> "differs from its source in the executable bit";
       case EMPTY_FOLDER ->
           finding.existsInPublished()
-              ? "is an empty folder that the source does not give"
-              : "is missing, but a build has this empty folder";
+              ? "is an empty directory that is not in the source"
+              : "is missing, but a build has this empty directory";
       case SHARED_DESTINATION ->
           "is installed at the same path as another file" + formatDetailSuffix(finding);
       case BROKEN_SDIST ->
-          "gives no usable wheel, though its commit does" + formatDetailSuffix(finding);
+          "does not build a usable wheel, though its commit does" + formatDetailSuffix(finding);
       case NOT_BUILT_FROM_COMMIT -> describeCommitBuildMismatch(finding);
       case OTHER_RECIPE ->
-          "is not as pip or uv would build it from the source" + formatDetailSuffix(finding);
+          "differs from what pip or uv would build from the source" + formatDetailSuffix(finding);
       case FOREIGN_RECORD ->
-          "is malformed, or lists files of others, which uninstalling would delete";
+          "is malformed, or lists other packages' files, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
               + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("a file")
@@ -156,11 +157,11 @@ public final class ResultAndFindingFormatter {
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
       case CRATE_VERSION ->
-          "has a crate in a version that Cargo would not have chosen at its upload"
+          "has a Rust crate version that Cargo would not have chosen at upload time"
               + formatDetailSuffix(finding);
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
-          "does not follow from "
+          "does not match what a build generates from "
               + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
       case NOT_IN_COMMIT ->
@@ -183,7 +184,7 @@ public final class ResultAndFindingFormatter {
       case INSTALLED_LAUNCHER ->
           "is not a launcher that a known installer writes for this environment";
       case INSTALLED_OWN_FILE ->
-          "is neither a copy from your project nor a known way into it: if the project has changed, install it again";
+          "matches neither a file of your project nor a known kind of editable install";
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of "
@@ -198,7 +199,7 @@ public final class ResultAndFindingFormatter {
   private static String describeAddedFile(VerificationFinding finding) {
     return NATIVE_BINARY_PATTERN.matcher(finding.path()).matches()
             && !finding.differences().isEmpty()
-        ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
+        ? "is a binary that a rebuild does not produce (it may need a build option)"
         : finding
                 .headlineDetail()
                 .filter(FindingHeadlineDetail.SourceFile.class::isInstance)
@@ -221,7 +222,7 @@ public final class ResultAndFindingFormatter {
 
   private static String describeCommitBuildMismatch(VerificationFinding finding) {
     return !finding.existsInReference()
-        ? "gets installed, but a build of the commit lacks it"
+        ? "gets installed, but a build of the commit does not produce it"
         : finding.existsInPublished()
             ? describeChangedFile(finding, "a build of the commit")
             : "is missing, but a build of the commit installs it";
@@ -235,7 +236,7 @@ public final class ResultAndFindingFormatter {
         .collect(
             Collectors.joining(
                 ", ",
-                "is different for "
+                "is different for the trusted builder "
                     + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("")
                     + " (",
                 ")"));
@@ -259,13 +260,13 @@ public final class ResultAndFindingFormatter {
         .headlineDetail()
         .filter(FindingHeadlineDetail.AddedLine.class::isInstance)
         .isPresent()) {
-      return "has a line that "
+      return "has a line that is not in "
           + referenceLabel
-          + " does not give: "
+          + ": "
           + finding.headlineDetail().get().text();
     }
     if (differences.isEmpty() || differences.getFirst().kind() != ArchiveDifference.Kind.TEXT) {
-      return "has other bytes than "
+      return "differs from "
           + referenceLabel
           + differences.stream()
               .findFirst()
@@ -277,9 +278,10 @@ public final class ResultAndFindingFormatter {
     return VerificationFinding.findFirstAddedLine(differences)
         .map(line -> "has a line in another place than " + referenceLabel + ": " + line)
         .or(() ->
-            firstRemovedLine.map(line -> "lacks a line that " + referenceLabel + " gives: " + line))
+            firstRemovedLine.map(
+                line -> "is missing a line that " + referenceLabel + " has: " + line))
         .orElse(
-            "has other blank lines than "
+            "has different blank lines than "
                 + referenceLabel
                 + ", in "
                 + differences.getFirst().place());
@@ -312,7 +314,7 @@ public final class ResultAndFindingFormatter {
             ? "its bytes differ"
             : changedRuntimeSections.isEmpty()
                 ? "the code itself is the same"
-                : "other code or data (" + String.join(" ", changedRuntimeSections) + ")");
+                : "different code or data (" + String.join(" ", changedRuntimeSections) + ")");
     return String.join("; ", phrases);
   }
 

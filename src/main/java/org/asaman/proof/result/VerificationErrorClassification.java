@@ -5,7 +5,9 @@ import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
 /// Classifies an error that occurred while verifying a release, so that the error can be reported
@@ -21,7 +23,7 @@ public record VerificationErrorClassification(
     MismatchOrFailureCause cause =
         switch (problem) {
           case Problem.NotFound notFound ->
-              notFound.description().equals(Problem.NotFound.SDIST)
+              notFound.isUnpublishedSdist()
                   ? MismatchOrFailureCause.NO_SDIST
                   : MismatchOrFailureCause.NOT_IN_INDEX;
           case Problem.InvalidPin _ -> MismatchOrFailureCause.OTHER_INPUTS;
@@ -62,13 +64,31 @@ public record VerificationErrorClassification(
     };
   }
 
-  /// Creates the result for a release whose wheels could not be inspected because of this error.
-  public WheelVerificationResult toVerificationResult(Release release, List<String> remarks) {
+  /// Describes the classified problem for a report line that already names the release.
+  public Message describe(Problem problem) {
+    return cause == MismatchOrFailureCause.NO_SDIST && problem instanceof Problem.NotFound notFound
+        ? Message.of("has no source distribution " + notFound.location())
+        : ProblemFormatter.message(problem);
+  }
+
+  /// Creates the result for a release whose wheels could not be inspected because of `problem`.
+  public WheelVerificationResult toVerificationResult(Release release, Problem problem) {
+    Message message = describe(problem);
+    return createResult(release, message, message.withoutHints().lines());
+  }
+
+  /// Creates the result for a release that [#cause] alone explains.
+  public WheelVerificationResult toVerificationResult(Release release) {
+    return createResult(release, Message.of(cause.description()), List.of());
+  }
+
+  private WheelVerificationResult createResult(
+      Release release, Message message, List<String> remarks) {
     WheelMatchLevel matchLevel =
         isIntegrityFailure ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
     return WheelVerificationResult.of(
             DistributionFileId.of(release),
-            WheelToSdistStageResult.of(release, matchLevel, List.of(cause), remarks, List.of()))
+            WheelToSdistStageResult.ofFailure(matchLevel, message, List.of(cause), remarks))
         .withPublicationStatus(
             isIntegrityFailure
                 ? WheelPublicationInfo.Status.ALTERED

@@ -309,7 +309,7 @@ public record VerificationFinding(
   private static Stream<String> toDiffLines(ArchiveDifference difference) {
     List<String> changedLines =
         difference.lines().stream()
-            .filter(line -> line.matches("(?!---|\\+\\+\\+)[-+].*"))
+            .filter(line -> line.startsWith("-") || line.startsWith("+"))
             .toList();
     if (!changedLines.isEmpty()) {
       return changedLines.stream();

@@ -1,9 +1,10 @@
 package org.asaman.proof.result;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.formats.requirements.Release;
+import org.asaman.formats.problem.Message;
 
 /// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistStageResult extends VerificationStageResult
@@ -32,10 +33,31 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
     return of(matchLevel, summary, List.of(), List.of(), List.of());
   }
 
+  /// Creates a failure that `message` explains. See [#explanation].
+  static WheelToSdistStageResult ofFailure(
+      WheelMatchLevel matchLevel,
+      Message message,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks) {
+    // A failed build's details name a local log file, which is useless in a shared summary.
+    String summary =
+        causes.contains(MismatchOrFailureCause.BUILD_FAILS)
+            ? message.oneLine()
+            : ResultAndFindingFormatter.toSummary(message);
+    return matchLevel == WheelMatchLevel.UNKNOWN
+        ? new CheckNotRunResult(summary, causes, remarks, List.of(), Optional.of(message))
+        : new RebuildCheckResult(
+            matchLevel, summary, false, false, causes, remarks, List.of(), Optional.of(message));
+  }
+
+  static WheelToSdistStageResult ofFailure(
+      WheelMatchLevel matchLevel, Message message, MismatchOrFailureCause... causes) {
+    return ofFailure(matchLevel, message, List.of(causes), List.of());
+  }
+
   /// Creates a result whose summary is generated from the match level, causes, remarks and
   /// findings.
   static WheelToSdistStageResult of(
-      Release release,
       WheelMatchLevel matchLevel,
       List<MismatchOrFailureCause> causes,
       List<String> remarks,
@@ -44,8 +66,7 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
         matchLevel,
         ResultAndFindingFormatter.addNotesPrefix(
             passesWithNotes(matchLevel, findings),
-            ResultAndFindingFormatter.formatSummary(
-                release, matchLevel, findings, remarks, causes)),
+            ResultAndFindingFormatter.formatSummary(matchLevel, findings, remarks, causes)),
         causes,
         remarks,
         findings);
@@ -53,7 +74,6 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
 
   /// Creates a result from the differences between the published wheel and the rebuilt wheel.
   static WheelToSdistStageResult ofRebuild(
-      Release release,
       ByteForByteMatchStatus byteMatchStatus,
       List<VerificationFinding> findings,
       List<MismatchOrFailureCause> causes,
@@ -68,7 +88,6 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
             && byteMatchStatus == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
         ? RebuildCheckResult.ofMatchExceptTimestamps(causes, remarks, findings)
         : of(
-            release,
             matchLevel,
             Stream.concat(
                     causes.stream(),
@@ -87,6 +106,12 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
 
   default boolean passesWithNotes() {
     return false;
+  }
+
+  /// Returns the failure with its causes and hints, if the findings alone do not describe it. A
+  /// JSON report or signed result has only the one-line form, [#summary].
+  default Optional<Message> explanation() {
+    return Optional.empty();
   }
 
   List<MismatchOrFailureCause> causes();
@@ -113,6 +138,6 @@ public sealed interface WheelToSdistStageResult extends VerificationStageResult
 
   /// Returns a copy of this result with the findings replaced.
   default WheelToSdistStageResult withFindings(List<VerificationFinding> newFindings) {
-    return of(matchLevel(), summary(), causes(), remarks(), newFindings);
+    return new CheckNotRunResult(summary(), causes(), remarks(), newFindings, explanation());
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
@@ -46,6 +47,10 @@ public record WheelVerificationResult(
     return of(artifact, new CheckNotRunResult(reason));
   }
 
+  public static WheelVerificationResult unknown(DistributionFileId artifact, Message reason) {
+    return of(artifact, WheelToSdistStageResult.ofFailure(WheelMatchLevel.UNKNOWN, reason));
+  }
+
   /// Creates an `UNKNOWN` result for a dependency that comes from a repository, URL or path instead
   /// of an index.
   public static WheelVerificationResult ofDirectReference(
@@ -55,7 +60,7 @@ public record WheelVerificationResult(
     return of(
         DistributionFileId.of(name, version),
         new CheckNotRunResult(
-            "does not come from an index",
+            "does not come from an index, so it cannot be verified",
             List.of(MismatchOrFailureCause.DIRECT_REFERENCE),
             urls,
             List.of()));
@@ -255,17 +260,21 @@ public record WheelVerificationResult(
     return localRebuild.inputs().filter(inputs -> inputs.kind() == kind).isPresent();
   }
 
+  /// Returns true if the user built this wheel, as opposed to downloading it from an index.
+  public boolean isUsersOwnWheel() {
+    return publication.status() == WheelPublicationInfo.Status.NOT_YET
+        || localRebuild.inputs().filter(UsedRebuildInputs::isForLocallyBuiltWheel).isPresent();
+  }
+
   /// Creates the result for an output file of `asaman sync` that contradicts the project's lock
   /// file or settings. The user cannot allow or accept this failure.
   public static WheelVerificationResult ofSyncOutputMismatch(
-      DistributionFileId file, String reason) {
+      DistributionFileId file, Message reason) {
     return of(
         file,
-        WheelToSdistStageResult.of(
+        WheelToSdistStageResult.ofFailure(
             file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
             reason,
-            List.of(MismatchOrFailureCause.NOT_IN_PLAN),
-            List.of(),
-            List.of()));
+            MismatchOrFailureCause.NOT_IN_PLAN));
   }
 }

@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -70,7 +72,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
     } catch (AsamanException e) {
       return createPlanWithResult(
           VerificationErrorClassification.classify(e.problem())
-              .toVerificationResult(dependency.release(), ProblemFormatter.lines(e.problem())));
+              .toVerificationResult(dependency.release(), e.problem()));
     }
   }
 
@@ -85,7 +87,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
                     && candidate.sha256().equals(wheel.sha256()))
             .findFirst();
     if (indexWheel.isEmpty()) {
-      return createRejectionPlan("matches no wheel on your index");
+      return createRejectionPlan("it matches no wheel on your index");
     }
     Optional<String> sdistSha256 = indexWheel.get().source();
     // A locked hash that matches no file on the index may belong to an sdist that was removed from
@@ -96,8 +98,7 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
                 .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (isLockedSdistMissing) {
       return createRejectionPlan(
-          "cannot be compared: your index is missing the source distribution locked in "
-              + wheel.line().origin());
+          "your index is missing the source distribution locked in " + wheel.line().origin());
     }
     return sdistSha256.isEmpty() && wheel.isNamedInSettings() && !checksRepository
         ? createHashOnlyPlan()
@@ -124,10 +125,10 @@ record LockedWheelVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel
     return createPlanWithResult(
         WheelVerificationResult.ofSyncOutputMismatch(
             wheelId(),
-            wheel.file()
-                + " "
-                + reason
-                + "; check your lock file and index, then run `asaman sync`"));
+            Message.of("cannot verify " + wheel.file())
+                .withCause(reason)
+                .withHints(
+                    Hint.of("check your lock file and index"), SyncedProjectHints.THEN_SYNC)));
   }
 
   private ReleaseVerificationPlan createPlanWithResult(WheelVerificationResult result) {

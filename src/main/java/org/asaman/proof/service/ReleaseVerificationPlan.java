@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.BaselineLockFileDiff;
 import org.asaman.proof.input.InstallableWheelFinder;
@@ -73,7 +72,7 @@ record ReleaseVerificationPlan(
       return forKnownResult(
           dependency,
           VerificationErrorClassification.classify(e.problem())
-              .toVerificationResult(release, ProblemFormatter.lines(e.problem())));
+              .toVerificationResult(release, e.problem()));
     }
   }
 
@@ -81,7 +80,7 @@ record ReleaseVerificationPlan(
     return forKnownResult(
         dependency,
         new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
-            .toVerificationResult(dependency.release(), List.of()));
+            .toVerificationResult(dependency.release()));
   }
 
   static ReleaseVerificationPlan forKnownResult(

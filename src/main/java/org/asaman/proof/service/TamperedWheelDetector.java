@@ -10,6 +10,7 @@ import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
@@ -41,15 +42,14 @@ final class TamperedWheelDetector {
   }
 
   static WheelToSdistStageResult createTamperedResult(
-      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility, Optional<Hint> hint) {
-    return WheelToSdistStageResult.of(
-        WheelMatchLevel.DIFFERS,
-        wheel.wheel()
-            + " was changed: two rebuilds agree with each other, and not with it"
-            + hint.map(Hint::oneLine).map("; "::concat).orElse(""),
-        List.of(MismatchOrFailureCause.CHANGED),
-        List.of(),
-        createFindings(wheel, reproducibility));
+      WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility, List<Hint> hints) {
+    Message message =
+        Message.of(wheel.wheel() + " was changed")
+            .withCause("two rebuilds from source match each other, but not this wheel")
+            .withHints(hints);
+    return WheelToSdistStageResult.ofFailure(
+            WheelMatchLevel.DIFFERS, message, MismatchOrFailureCause.CHANGED)
+        .withFindings(createFindings(wheel, reproducibility));
   }
 
   /// Describes the most severe file or line that the wheel contains and two matching rebuilds lack.

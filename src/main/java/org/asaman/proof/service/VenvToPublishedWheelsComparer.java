@@ -218,9 +218,9 @@ record VenvToPublishedWheelsComparer(
             5);
     return WheelVerificationResult.unknown(
             wheelResult.artifact(),
-            "was not installed from the published wheel (see "
-                + changedFileList
-                + "); if you built it, pass the wheel's directory with `--wheels`")
+            Message.of("was not installed from the published wheel")
+                .withCause("these files differ: " + changedFileList)
+                .withHints(Hint.of("if you built it, pass the wheel's directory with `--wheels`")))
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 

@@ -14,6 +14,7 @@ import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -64,7 +65,7 @@ final class VenvToWheelFolderComparer {
     if (results.isEmpty()) {
       throw AsamanException.badFile(
           environment.root(),
-          "has none of your packages, so there is nothing to compare",
+          "the virtual environment has none of your packages, so there is nothing to compare",
           Hint.of("install the wheels first"));
     }
     reportWheelhouseWarnings();
@@ -166,7 +167,10 @@ final class VenvToWheelFolderComparer {
                 recordFailure(
                     release,
                     WheelMatchLevel.UNKNOWN,
-                    "equals no wheel of your Python, and none that your index gave; check the index, or add it to your lock"));
+                    Message.of("the installed files match no known wheel")
+                        .withCause("neither your Python nor your index provided a matching one")
+                        .withHints(
+                            Hint.of("check your index, or add the package to your lock file"))));
   }
 
   private void recordNotLockedFailure(Release release, ProjectLockedPackages lockedPackages) {
@@ -179,9 +183,18 @@ final class VenvToWheelFolderComparer {
         release,
         WheelMatchLevel.DIFFERS,
         lockedVersions.isEmpty()
-            ? "is installed, but is not in " + lockFileList + "; uninstall it, or add it there"
-            : "is installed, but is locked at %s in %s; run asaman sync, or install again as asaman build says"
-                .formatted(ProblemFormatter.abbreviateList(lockedVersions, 3), lockFileList));
+            ? Message.of(
+                "is installed, but is not in " + lockFileList,
+                Hint.of("uninstall it, or add it to your dependencies"))
+            : Message.of(
+                "is installed, but is locked at %s in %s"
+                    .formatted(ProblemFormatter.abbreviateList(lockedVersions, 3), lockFileList),
+                suggestReinstall()));
+  }
+
+  private Hint suggestReinstall() {
+    return Hint.of(
+        "reinstall it from " + wheelhouse.location() + ", for example with `asaman sync`");
   }
 
   private void matchAgainstWheelhouse(Release release) {
@@ -209,18 +222,15 @@ final class VenvToWheelFolderComparer {
       recordFailure(
           release,
           WheelMatchLevel.DIFFERS,
-          messagePrefix
-              + ", and "
-              + wheelhouse.location()
-              + " has no wheel of it; build it, or uninstall it");
+          Message.of(
+              messagePrefix + ", and " + wheelhouse.location() + " has no wheel of it",
+              Hint.of("build its wheel, for example with `asaman sync`, or uninstall it")));
     } else if (publishedWheel.isPresent()) {
       recordFailure(
           release,
           WheelMatchLevel.DIFFERS,
-          messagePrefix
-              + ", not the one in "
-              + wheelhouse.location()
-              + "; run asaman sync, or install again as asaman build says");
+          Message.of(
+              messagePrefix + ", not the one in " + wheelhouse.location(), suggestReinstall()));
     } else {
       results.put(release, createMatchResult(closestWheel.get()));
     }
@@ -239,9 +249,9 @@ final class VenvToWheelFolderComparer {
       venvComparer
           .listener()
           .note(
-              "in "
+              "some wheels in "
                   + wheelhouse.location()
-                  + ", and not installed: "
+                  + " are not installed: "
                   + ProblemFormatter.abbreviateList(uninstalledReleases, 10));
     }
   }
@@ -271,17 +281,18 @@ final class VenvToWheelFolderComparer {
         artifact,
         WheelToSdistStageResult.of(
             WheelMatchLevel.MATCH,
-            "is installed as " + wheel.file() + " has it",
+            "the installed files match " + wheel.file(),
             causes,
             List.of(),
             List.of()));
   }
 
-  private void recordFailure(Release release, WheelMatchLevel matchLevel, String message) {
+  private void recordFailure(Release release, WheelMatchLevel matchLevel, Message message) {
     results.put(
         release,
         WheelVerificationResult.of(
-                DistributionFileId.of(release), WheelToSdistStageResult.of(matchLevel, message))
+                DistributionFileId.of(release),
+                WheelToSdistStageResult.ofFailure(matchLevel, message))
             .withPublicationStatus(WheelPublicationInfo.Status.ALTERED));
   }
 

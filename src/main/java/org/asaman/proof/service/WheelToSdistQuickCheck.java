@@ -12,8 +12,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -197,19 +197,19 @@ final class WheelToSdistQuickCheck {
     String mismatchMessage = WheelPublicationInfo.formatMismatchMessage(publishedSha256);
     return result
         .withWheelComparison(
-            WheelToSdistStageResult.of(
-                publishedSha256.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
-                mismatchMessage,
-                List.of(),
-                List.of(mismatchMessage),
-                result.wheelComparison().findingsWithoutNotes()))
+            WheelToSdistStageResult.ofFailure(
+                    publishedSha256.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+                    Message.of(mismatchMessage),
+                    List.of(),
+                    List.of(mismatchMessage))
+                .withFindings(result.wheelComparison().findingsWithoutNotes()))
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
   WheelVerificationResult createErrorResult(WheelToVerify target, Problem problem) {
     WheelVerificationResult failure =
         VerificationErrorClassification.classify(problem)
-            .toVerificationResult(target.release(), ProblemFormatter.lines(problem));
+            .toVerificationResult(target.release(), problem);
     DistributionFileId artifact =
         switch (target) {
           case WheelToVerify.Published wheel -> DistributionFileId.of(wheel.name(), wheel.sha256());

@@ -28,13 +28,13 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
 import org.asaman.proof.input.SyncedWheelsToVerify;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
@@ -62,9 +62,10 @@ record WheelWithBuildRecordVerifier(
     LocalRebuildPolicy rebuildPolicy,
     IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel> syncedWheels,
     ProgressListener progress) {
-  private static final String MISSING_SDIST_MESSAGE =
-      "the index lacks the source distribution that its build record names; pass the folder that"
-          + " has it with --find-links";
+  private static final Message MISSING_SDIST_MESSAGE =
+      Message.of(
+          "the source distribution that the wheel was built from is not on the index",
+          Hint.of("pass `--find-links` with the directory that has it"));
 
   private static final int MAX_DIFFERENCES_SHOWN = 20;
 
@@ -130,7 +131,7 @@ record WheelWithBuildRecordVerifier(
 
   /// Returns a failure if the wheel's build record or the build lock file contradicts the user's
   /// requirements or settings.
-  private static Optional<WheelToSdistStageResult> findInputMismatch(WheelRebuildRequest request) {
+  private Optional<WheelToSdistStageResult> findInputMismatch(WheelRebuildRequest request) {
     ExpectedBuildInputs expectedInputs = request.expected();
     WheelWithBuildRecord wheel = request.wheel();
     boolean isPinned = expectedInputs.isPinned();
@@ -152,22 +153,37 @@ record WheelWithBuildRecordVerifier(
           if (!isPinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), message);
           }
-          return WheelToSdistStageResult.of(
+          return WheelToSdistStageResult.ofFailure(
               isPinned ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
-              message.oneLine(),
+              isPinned && isInSyncedProject(request)
+                  ? message
+                      .withoutHints()
+                      .withHints(Hint.of("delete " + wheel.wheel()), SyncedProjectHints.THEN_SYNC)
+                  : message,
               List.of(MismatchOrFailureCause.OTHER_INPUTS),
-              problem.differences(),
-              List.of());
+              problem.differences());
         })
         .or(() ->
             expectedInputs
                 .findStaleSettings()
                 .map(problem ->
-                    new CheckNotRunResult(
-                        ProblemFormatter.oneLine(problem),
-                        List.of(MismatchOrFailureCause.OTHER_INPUTS),
-                        List.of(),
-                        List.of())));
+                    WheelToSdistStageResult.ofFailure(
+                        WheelMatchLevel.UNKNOWN,
+                        describe(request, problem),
+                        MismatchOrFailureCause.OTHER_INPUTS)));
+  }
+
+  /// Returns true if `asaman sync` manages the project, even if the user named a single wheel.
+  private boolean isInSyncedProject(WheelRebuildRequest request) {
+    return syncedWheels.containsKey(request)
+        || !request.expected().installer().config().syncConfigs().isEmpty();
+  }
+
+  private Message describe(WheelRebuildRequest request, Problem problem) {
+    Message message =
+        ProblemFormatter.message(
+            problem instanceof Problem.AtLine locatedProblem ? locatedProblem.problem() : problem);
+    return isInSyncedProject(request) ? SyncedProjectHints.adapt(message) : message;
   }
 
   /// Returns a result based on the attestations of trusted builders, or empty if the rebuild policy
@@ -192,7 +208,8 @@ record WheelWithBuildRecordVerifier(
                         request,
                         isKnownSdist
                             ? votes.toStageResult()
-                            : new CheckNotRunResult(MISSING_SDIST_MESSAGE),
+                            : WheelToSdistStageResult.ofFailure(
+                                WheelMatchLevel.UNKNOWN, MISSING_SDIST_MESSAGE),
                         LocalRebuildSummary.NONE,
                         Optional.empty())
                     .withVotes(votes),
@@ -213,8 +230,12 @@ record WheelWithBuildRecordVerifier(
                     (_, duplicateWheel) -> {
                       throw AsamanException.badFile(
                           duplicateWheel.wheel(),
-                          "is of the same version as another",
-                          Hint.of("verify it alone"));
+                          "another wheel in this run has the same name and version",
+                          Hint.command(
+                              "to verify this one separately, run",
+                              "asaman",
+                              "verify",
+                              duplicateWheel.wheel()));
                     }));
     boolean usesSandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
     return buildService.rebuild(
@@ -276,53 +297,19 @@ record WheelWithBuildRecordVerifier(
     boolean matchesRebuild =
         rebuildResult.isReproducible()
             && rebuildResult.sha256().equals(request.wheel().digest().hash());
-    List<String> detailLines =
-        rebuildResult
-            .problem()
-            .map(problem ->
-                ProblemFormatter.lines(
-                    problem instanceof Problem.AtLine locatedProblem
-                        ? locatedProblem.problem()
-                        : problem))
-            .orElseGet(() ->
-                rebuildResult.causes().stream()
-                    .map(cause ->
-                        cause.cause()
-                            + ": "
-                            + NondeterminismFindingFormatter.formatDetail(cause)
-                            + (cause.affectedMembers().isEmpty()
-                                ? ""
-                                : " (in " + String.join(", ", cause.affectedMembers()) + ")"))
-                    .toList());
     if (matchesRebuild && !request.wheel().matchesRecordedHash()) {
       return WheelVerificationResult.ofSyncOutputMismatch(
           DistributionFileId.of(request.wheel().name(), rebuildResult.sha256()),
-          "its build record has another hash; run asaman sync");
+          Message.of(
+              "the wheel's build record (.build.json) lists the wrong hash",
+              Hint.command("to write it again, run", "asaman", "sync")));
     }
     return createResult(
         request,
-        TamperedWheelDetector.isTampered(request, rebuildResult)
-            ? TamperedWheelDetector.createTamperedResult(
-                request.wheel(),
-                rebuildResult,
-                Optional.ofNullable(syncedWheels.get(request))
-                    .map(SyncedWheelsToVerify.LocallyBuiltWheel::hint))
-            : WheelToSdistStageResult.of(
-                matchesRebuild
-                    ? WheelMatchLevel.MATCH
-                    : rebuildResult.problem().isPresent()
-                        ? WheelMatchLevel.UNKNOWN
-                        : WheelMatchLevel.DIFFERS,
-                !detailLines.isEmpty()
-                    ? detailLines.getFirst()
-                        + TamperedWheelDetector.describeAddedContent(request.wheel(), rebuildResult)
-                            .map("; "::concat)
-                            .orElse("")
-                    : matchesRebuild ? "" : "your files give " + rebuildResult.filename(),
-                rebuildResult.problem().map(WheelWithBuildRecordVerifier::classifyFailure).stream()
-                    .toList(),
-                Stream.concat(detailLines.stream(), rebuildResult.notes().stream()).toList(),
-                List.of()),
+        matchesRebuild
+            ? WheelToSdistStageResult.of(
+                WheelMatchLevel.MATCH, "", List.of(), rebuildResult.notes(), List.of())
+            : explainFailure(request, rebuildResult),
         new LocalRebuildSummary(
             "",
             Optional.empty(),
@@ -331,6 +318,54 @@ record WheelWithBuildRecordVerifier(
             rebuildResult.rebuilds().size(),
             rebuildResult.duration()),
         rebuildResult.buildRecord().filter(_ -> matchesRebuild));
+  }
+
+  private WheelToSdistStageResult explainFailure(
+      WheelRebuildRequest request, WheelReproducibilityResult rebuildResult) {
+    if (TamperedWheelDetector.isTampered(request, rebuildResult)) {
+      return TamperedWheelDetector.createTamperedResult(
+          request.wheel(),
+          rebuildResult,
+          Optional.ofNullable(syncedWheels.get(request))
+              .map(SyncedWheelsToVerify.LocallyBuiltWheel::hints)
+              .orElse(List.of()));
+    }
+    if (rebuildResult.problem().isPresent()) {
+      Problem problem = rebuildResult.problem().get();
+      Stream<String> errorLines =
+          ProblemFormatter.messages(problem).stream()
+              .flatMap(error -> error.withoutHints().lines().stream());
+      return WheelToSdistStageResult.ofFailure(
+          WheelMatchLevel.UNKNOWN,
+          describe(request, problem),
+          List.of(classifyFailure(problem)),
+          Stream.concat(errorLines, rebuildResult.notes().stream()).toList());
+    }
+    List<String> causes =
+        rebuildResult.causes().stream()
+            .map(cause ->
+                cause.cause()
+                    + ": "
+                    + NondeterminismFindingFormatter.formatDetail(cause)
+                    + (cause.affectedMembers().isEmpty()
+                        ? ""
+                        : " (in " + String.join(", ", cause.affectedMembers()) + ")"))
+            .toList();
+    Message message =
+        Message.of("the wheel does not match its rebuild")
+            .withCause(
+                causes.isEmpty()
+                    ? "your lock file and settings produce " + rebuildResult.filename()
+                    : causes.getFirst())
+            .withDetails(
+                TamperedWheelDetector.describeAddedContent(request.wheel(), rebuildResult).stream()
+                    .toList())
+            .withHints(Hint.of("find out why the builds differ before you install the wheel"));
+    return WheelToSdistStageResult.ofFailure(
+        WheelMatchLevel.DIFFERS,
+        message,
+        List.of(),
+        Stream.concat(causes.stream(), rebuildResult.notes().stream()).toList());
   }
 
   private static MismatchOrFailureCause classifyFailure(Problem problem) {

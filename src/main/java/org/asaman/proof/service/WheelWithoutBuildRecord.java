@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistStageResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.UsedRebuildInputs;
 
@@ -18,6 +21,8 @@ import org.asaman.proof.result.recipe.UsedRebuildInputs;
 /// Such a wheel is verified as a published wheel, but only if the lock file allows the published
 /// wheel. Otherwise, deleting a build record would be a way to change how a wheel is checked.
 record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
+  private static final Hint REBUILD_HINT = Hint.of("delete the wheel, and build it again");
+
   Optional<WheelVerificationResult> findLockViolation() {
     List<Hash> allowedHashes =
         expectedInputs.line().map(RequirementLine::wheelHashes).orElse(List.of());
@@ -25,23 +30,36 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
         && expectedInputs.line().isPresent()
         && !expectedInputs.installer().config().onlyBinary().contains(wheel.name().name())) {
       return rejectWithReason(
-          "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
-              .formatted(expectedInputs.authoritativeFile(), wheel.name().name()));
+          Message.of("the wheel has no build record (.build.json)")
+              .withCause(expectedInputs.authoritativeFile() + " requires a build from source")
+              .withHints(
+                  REBUILD_HINT,
+                  expectedInputs
+                      .installer()
+                      .config()
+                      .settingsFile()
+                      .globalHint(
+                          "to use the index's wheel instead",
+                          "only-binary",
+                          List.of(wheel.name().name().value())),
+                  Hint.of("after changing that setting, update the build lock")));
     }
     return allowedHashes.isEmpty() || FileHasher.matchesAny(wheel.path(), allowedHashes)
         ? Optional.empty()
         : rejectWithReason(
-            "has neither a build record nor a hash of "
-                + expectedInputs.file()
-                + "; delete it, and run asaman build");
+            Message.of("the wheel's origin is unknown")
+                .withCause(
+                    "it has no build record (.build.json), and its hash is not in "
+                        + expectedInputs.file())
+                .withHints(REBUILD_HINT));
   }
 
-  private Optional<WheelVerificationResult> rejectWithReason(String reason) {
+  private Optional<WheelVerificationResult> rejectWithReason(Message reason) {
     return Optional.of(
         WheelVerificationResult.of(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-            new CheckNotRunResult(
-                reason, List.of(MismatchOrFailureCause.OTHER_INPUTS), List.of(), List.of())));
+            WheelToSdistStageResult.ofFailure(
+                WheelMatchLevel.UNKNOWN, reason, MismatchOrFailureCause.OTHER_INPUTS)));
   }
 
   /// Labels this wheel's result as "published" or "not in the lock file", so that the summary lists

@@ -10,10 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
@@ -31,6 +35,11 @@ import org.asaman.sync.verified.OutputFormat;
 /// unexpected file that pip or uv could install from.
 record GeneratedFileComparer(
     SyncOutputFolder folder, GeneratedFileErrors errors, ProgressListener listener) {
+  private static final Hint REVIEW_LINES_HINT =
+      Hint.of("first delete the lines that you cannot explain, as a sync downloads what is listed");
+  private static final Hint REGENERATE_HINT =
+      Hint.of("see what changed, then delete this file or regenerate it the way you created it");
+
   /// The result of rebuilding the wheels of one lock or requirements file.
   ///
   /// @param files the expected generated files; empty if a wheel failed
@@ -52,13 +61,14 @@ record GeneratedFileComparer(
       input
           .files()
           .ifPresent(files -> {
-            compare(List.of(GeneratedFiles.lock(project)), "asaman sync");
+            compare(List.of(GeneratedFiles.lock(project)), Message::hints);
             compare(
                 List.of(files.verified()),
-                "asaman sync"
-                    + (input.storage().isOutsideGit()
-                        ? "; as that fetches what is listed, first delete the lines that you cannot explain"
-                        : ""));
+                error ->
+                    input.storage().isOutsideGit()
+                        ? Stream.concat(Stream.of(REVIEW_LINES_HINT), error.hints().stream())
+                            .toList()
+                        : error.hints());
             Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
             if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
               pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
@@ -74,11 +84,14 @@ record GeneratedFileComparer(
       }
     }
     // Requirements files in one folder share one pylock file, so it may match any of them.
-    pylocks.values().forEach(candidates -> compare(candidates, "asaman-generate --format pylock"));
+    pylocks.values().forEach(candidates -> compare(candidates, _ -> List.of(REGENERATE_HINT)));
     for (Path file : folder.orphanedVerifiedFiles()) {
       errors.add(
           file,
-          "belongs to no table of your settings; delete it, or run asaman sync for its input file");
+          Message.of("the file belongs to no lock file that this project syncs")
+              .withCause("your asaman settings have no `sync` table for it")
+              .withHints(
+                  Hint.of("delete it, or pass its lock or requirements file to `asaman sync`")));
     }
     for (Path file : folder.unmanagedVerifiedFiles()) {
       targets = checkUnplanned(file, wheelNames, targets);
@@ -90,17 +103,21 @@ record GeneratedFileComparer(
   }
 
   /// Records an error unless the file on disk matches one of these candidates.
-  private void compare(List<GeneratedFile> candidates, String command) {
+  ///
+  /// @param hintSelector returns the hints to show with an error
+  private void compare(List<GeneratedFile> candidates, Function<Message, List<Hint>> hintSelector) {
     List<Problem> problems = new ArrayList<>();
     for (GeneratedFile candidate : candidates) {
       try {
-        candidate.requireSameText(command, listener);
+        candidate.requireSameText("asaman sync", listener);
         return;
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
     }
-    errors.add(candidates.getFirst().path(), problems.getFirst());
+    Message error = GeneratedFileErrors.describe(problems.getFirst());
+    errors.add(
+        candidates.getFirst().path(), error.withoutHints().withHints(hintSelector.apply(error)));
   }
 
   /// Checks a verified file that the older command `asaman-generate` wrote. Each wheel that it
@@ -126,9 +143,11 @@ record GeneratedFileComparer(
         || listed.hashes().containsValue(Set.<Hash>of())) {
       errors.add(
           file,
-          "permits files that "
-              + wheelFolder
-              + " does not have; find out why, and run asaman-generate");
+          Message.of(
+              "the file permits wheels that are not in " + wheelFolder,
+              folder.isSynced()
+                  ? REGENERATE_HINT
+                  : Hint.of("find out why, then write the file again with `asaman-generate`")));
     }
     if (folder.isSynced() || !sameFolder) {
       for (WheelFile wheel : wheels) {
@@ -145,8 +164,12 @@ record GeneratedFileComparer(
       strays.forEach(file ->
           errors.add(
               file,
-              (Files.isSymbolicLink(file) ? "is a link" : "is not among the wheels of your lock")
-                  + ", and an installer could take it; find out who put it there, and move or delete it"));
+              Message.of("pip or uv could install this unverified file")
+                  .withCause(
+                      Files.isSymbolicLink(file)
+                          ? "it is a link"
+                          : "it is not among the wheels of your lock file")
+                  .withHints(Hint.of("find out who put it there, then move or delete it"))));
     } else if (!strays.isEmpty()) {
       listener.onEvent(StrayFiles.warning(strays));
     }

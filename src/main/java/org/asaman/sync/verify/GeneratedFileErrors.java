@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
@@ -20,27 +22,31 @@ final class GeneratedFileErrors {
 
   private final List<WheelVerificationResult> results = new ArrayList<>();
 
-  void add(Path file, String problem) {
+  void add(Path file, Message problem) {
     results.add(
         WheelVerificationResult.ofSyncOutputMismatch(
             DistributionFileId.ofName(DisplayTextSanitizer.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
-    add(
-        file,
-        problem instanceof Problem.Outdated(_, Message message, List<String> differences)
-            ? message
-                .withSummary(
-                    message.summary()
-                        + (differences.isEmpty()
-                            ? ""
-                            : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")"))
-                .oneLine()
-            : ProblemFormatter.oneLine(problem));
+    add(file, describe(problem));
   }
 
-  void add(Release release, String problem) {
+  /// Describes a problem for a report line that already names the outdated file.
+  static Message describe(Problem problem) {
+    return SyncedProjectHints.adapt(
+        problem instanceof Problem.Outdated(_, Message message, List<String> differences)
+            ? differences.isEmpty()
+                ? message
+                : message.withCause(ProblemFormatter.abbreviateList(differences, 3))
+            : ProblemFormatter.message(problem));
+  }
+
+  void add(Release release, Problem problem) {
+    add(release, SyncedProjectHints.adapt(ProblemFormatter.message(problem)));
+  }
+
+  void add(Release release, Message problem) {
     results.add(
         WheelVerificationResult.ofSyncOutputMismatch(DistributionFileId.of(release), problem));
   }
@@ -51,12 +57,12 @@ final class GeneratedFileErrors {
     results.add(
         WheelVerificationResult.of(
             DistributionFileId.ofName(DisplayTextSanitizer.escape(wheel.toString())),
-            WheelToSdistStageResult.of(
+            WheelToSdistStageResult.ofFailure(
                 WheelMatchLevel.UNKNOWN,
-                "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",
-                List.of(MismatchOrFailureCause.NOT_IN_PLAN),
-                List.of(),
-                List.of())));
+                Message.of("the wheel is outdated")
+                    .withCause("git ignores it, and it is left over from an earlier sync")
+                    .withHints(Hint.command("to update your wheels, run", "asaman", "sync")),
+                MismatchOrFailureCause.NOT_IN_PLAN)));
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.
@@ -64,13 +70,16 @@ final class GeneratedFileErrors {
     results.add(
         WheelVerificationResult.of(
             DistributionFileId.of(rebuilt.name(), rebuilt.digest().hash()),
-            WheelToSdistStageResult.of(
+            WheelToSdistStageResult.ofFailure(
                 WheelMatchLevel.DIFFERS,
-                "%s lists another hash than its source gives, so do not install it; find out who changed that file, delete the lines of %s there, and run asaman sync"
-                    .formatted(verifiedFile, rebuilt.name().name()),
-                List.of(MismatchOrFailureCause.NOT_IN_PLAN),
-                List.of(),
-                List.of())));
+                Message.of("hash mismatch in " + verifiedFile)
+                    .withCause("a rebuild from source has a different hash than that file lists")
+                    .withHints(
+                        Hint.of("do not install the package, and find out who changed that file"),
+                        Hint.of(
+                            "delete the lines of " + rebuilt.name().name() + " in " + verifiedFile),
+                        SyncedProjectHints.THEN_SYNC),
+                MismatchOrFailureCause.NOT_IN_PLAN)));
   }
 
   List<WheelVerificationResult> results() {

@@ -69,8 +69,10 @@ record TrustedRevision(
                   listener);
       throwUsageIf(
           copy.revision().isEmpty(),
-          "--since " + since.get() + " is a file, and says nothing of your wheels",
-          Hint.of("name a git revision"));
+          "`--since` needs a git revision to verify your wheels, but '"
+              + since.get()
+              + "' is a file",
+          Hint.of("pass a branch, tag or commit, as in `--since origin/main`"));
       return read(copy, project).orElse(nothing);
     } catch (IOException e) {
       throw AsamanException.unreadable(input, e);

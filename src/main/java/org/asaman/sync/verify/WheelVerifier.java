@@ -22,8 +22,10 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -44,6 +46,9 @@ import org.asaman.sync.read.WheelFile;
 /// Chooses the wheels of one lock or requirements file that need a rebuild, and collects the
 /// results. Every wheel gets a result or an error, unless `--since` skips it.
 final class WheelVerifier {
+  private static final Hint DELETE_WHEEL_HINT =
+      Hint.of("find out who changed the wheel, and delete it");
+
   private final SyncPlan committed;
   private final SyncProject project;
   private final WheelStorage storage;
@@ -129,10 +134,10 @@ final class WheelVerifier {
       if (project.request().layout().lacksPin(planned.line())) {
         errors.add(
             release,
-            "only asaman's lock chooses this version; write "
-                + release
-                + " in "
-                + planned.line().origin());
+            Message.of("your requirements do not specify an exact version")
+                .withCause(
+                    "only the build lock " + project.request().lockFile() + " selects this one")
+                .withHints(Hint.of("write `" + release + "` in " + planned.line().origin())));
         continue;
       }
       boolean isShared = planned.action() == PlannedWheel.Action.SHARE;
@@ -161,16 +166,16 @@ final class WheelVerifier {
         } else if (rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit()) {
           errors.add(
               release,
-              "its wheel is missing from "
-                  + project.request().output()
-                  + "; run asaman sync --locked");
+              Message.of(
+                  "its wheel is missing from " + project.request().output(),
+                  Hint.command("to restore it, run", "asaman", "sync", "--locked")));
         } else if (planned.published().isPresent()) {
           published(planned).ifPresent(published::add);
         } else {
           own(planned).ifPresent(own::add);
         }
       } catch (AsamanException e) {
-        errors.add(release, ProblemFormatter.oneLine(e.problem()));
+        errors.add(release, e.problem());
       }
     }
     return new SyncedWheelsToVerify(
@@ -198,8 +203,8 @@ final class WheelVerifier {
     if (!WheelReuseCheck.hasOptions(wheel.get(), expected, request)) {
       throw AsamanException.badFile(
           wheel.get().wheel(),
-          "was built with other options than your settings have",
-          Hint.of("run asaman sync"));
+          "the wheel was built with options that differ from your settings",
+          Hint.command("to rebuild it, run", "asaman", "sync"));
     }
     BuildRequest build =
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
@@ -208,15 +213,20 @@ final class WheelVerifier {
             WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
+            hintsForModifiedWheel(wheel.get())));
+  }
+
+  private List<Hint> hintsForModifiedWheel(WheelWithBuildRecord wheel) {
+    return rebuilds.isListed(wheel)
+        ? List.of(
+            DELETE_WHEEL_HINT,
             Hint.of(
-                "find out who changed it, delete it"
-                    + (rebuilds.isListed(wheel.get())
-                        ? " and the lines of "
-                            + wheel.get().name().name()
-                            + " in "
-                            + request.verifiedFile()
-                        : "")
-                    + ", and run asaman sync")));
+                "delete the lines of "
+                    + wheel.name().name()
+                    + " in "
+                    + project.request().verifiedFile()),
+            SyncedProjectHints.THEN_SYNC)
+        : List.of(DELETE_WHEEL_HINT, SyncedProjectHints.THEN_SYNC);
   }
 
   private Optional<SyncedWheelsToVerify.OnlyBinaryWheel> published(PlannedWheel planned) {
@@ -231,8 +241,9 @@ final class WheelVerifier {
     if (!planned.published().orElseThrow().hashes().equals(List.of(wheel.hash()))) {
       errors.add(
           release,
-          wheel.file()
-              + " is not the published wheel; find out who changed it, delete it, and run asaman sync");
+          Message.of(wheel.file() + " is not the published wheel")
+              .withCause("its hash differs from the one in " + project.request().lockFile())
+              .withHints(DELETE_WHEEL_HINT, SyncedProjectHints.THEN_SYNC));
       return Optional.empty();
     }
 
@@ -250,9 +261,12 @@ final class WheelVerifier {
         release,
         Optional.ofNullable(failedDownloads.get(release.name()))
             .or(() -> rebuilds.problem(release.name()))
-            .map(ProblemFormatter::oneLine)
+            .map(ProblemFormatter::message)
+            .map(SyncedProjectHints::adapt)
             .orElse(
-                "only a build can prove it without its wheel and record; leave out --no-rebuild"));
+                Message.of("cannot be verified without a rebuild")
+                    .withCause("its wheel or the wheel's .build.json file is missing")
+                    .withHints(Hint.of("run again without `--no-rebuild`"))));
   }
 
   /// Whether every wheel is available, which is needed to render the expected verified file.

@@ -28,7 +28,7 @@ const chart = (title, words, rows) =>
 function preview({ preview: lines = [] }) {
   const isDiff = lines.some((each) => !each.published);
   return lines.length > 0 && make("div.difference",
-    isDiff && make("p.place", "- is the published file, + its source."),
+    isDiff && make("p.place", "- is the checked file, + its source."),
     isDiff ? make("div.lines", lines.map((each) => line((each.published ? "-" : "+") + each.text))) : make("div.unnumbered", listing(lines.map((each) => each.text))));
 }
 
@@ -65,16 +65,16 @@ const repositoryBadge = ({ result }) =>
 const repositoryFiles = ({ repository, open }) => pick([...repository.members, ...repository.unchecked], open.repository);
 
 const repositorySection = (wheel, repository = wheel.repository) => repository &&
-  block(["Repository", "- is the published file, + the commit."],
+  block(["Repository", "- is the released file, + the commit."],
     make("p", repositoryBadge(repository), " ", repository.summary),
     repository.causes?.map((each) => guide(each.reason)),
     facts(
-      ["Address", code(repository.url)],
+      ["URL", code(repository.url)],
       ["Named by", repository.url && `the ${String(repository["claimed-by"]).replace("-", " ")}`],
       ["Commit", code(repository.commit)],
       ["Tag", code(repository.tag)],
       ["Branch", code(repository.branch)],
-      ["Folder", code(repository.folder)],
+      ["Directory", code(repository.folder)],
       ["Compared", code(repository.compared?.filename)]),
     some(repositoryFiles(wheel), 50, "div", fileFinding),
     some(repository.notes, 10, "div", (text) => make("p.note", text)));
@@ -83,7 +83,7 @@ function acceptance(wheel) {
   if (wheel.decision === "allowed") {
     return block(["Exception"], make("p", "Your settings accept it: ", reasons(wheel)));
   }
-  return block(["Accept it", "After a look, run your command again with this option."],
+  return block(["Accept it", "After reviewing it, run your command again with this option."],
     wheel.open.acceptable && make("p", code("asaman verify --accept")));
 }
 
@@ -114,13 +114,13 @@ const VERIFIED = {
         card(wheel, make("p", summary(wheel)), make("p", wheel.repository?.summary), make("p", "Your reason: ", reasons(wheel))))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
-    block(["New in this update", "The release before could not do this. These are signs to look at, and no proof."],
+    block(["New in this update", "The release before could not do this. It is worth a review, but not necessarily harmful."],
       wheels.filter((wheel) => wheel.news?.length > 0).map((wheel) => card(wheel, some(wheel.news, 20, "ul.members", noteItem)))),
     block(["Yanked"], wheels.filter((wheel) => wheel.yanked !== undefined).map((wheel) => make("p", code(wheel.filename), " ", wheel.yanked))),
     block(["Notes", "These look harmless, but no build confirms them. --strict fails them."],
       wheels.filter((wheel) => wheel.notes?.length > 0).map((wheel) =>
         folded(`${wheel.filename}: ${count(wheel.notes.length, "note")}`, wheel.notes, noteItem))),
-    block(["Left out", "This run says nothing about these."],
+    block(["Skipped", "This run did not check these."],
       Object.entries(data["left-out-summary"]).map(([reason, words]) =>
         folded(words, data["left-out"].filter((each) => each.reason === reason), ({ name }) => make("li", name)))),
   ],
@@ -151,7 +151,7 @@ const VERIFIED = {
 
   section({ recipe, ...wheel }) {
     const result = wheel.outcome;
-    const sides = `- is the published wheel, + ${wheel.open.members.length > 0 ? "the one built from its source" : "its source distribution"}.`;
+    const sides = `- is the ${wheel.published ? "published" : "checked"} wheel, + ${wheel.open.members.length > 0 ? "the one built from its source" : "its source distribution"}.`;
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary(wheel)),
@@ -165,7 +165,7 @@ const VERIFIED = {
         ...wheel.votes.votes.map(({ builder, result, what }) => [builder, (result === "match" && what ? `match, ${what}` : what) || result || "no evidence"]))),
       block(["Causes"], !isQuick(wheel) && wheel.causes.length > 0 && facts(...wheel.causes.map((cause) => [cause, meaning(cause)]))),
       block(["Remarks"], some(wheel.detail, 50, "div", (text) => make("p", text))),
-      block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}${wheel.repository ? " --repository" : ""}`))),
+      block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && (!wheel.inputs || wheel.published) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}${wheel.repository ? " --repository" : ""}`))),
       acceptance(wheel),
       block(["More"], data.site && [
         data.site.evidence && make("p", page(data.site.evidence, "Signed results")),

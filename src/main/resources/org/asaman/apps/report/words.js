@@ -11,7 +11,7 @@ const RESULTS = {
     ? "Machine code with the same instructions and data as a rebuild."
     : "Packed differently, but every file is the same."],
   compiled: ["~", "Machine code from another compiler, which agrees as far as can be seen. This is no proof."],
-  differs: ["!", "Something that gets installed is not what the source gives."],
+  differs: ["!", "Something that gets installed does not match the source."],
   unknown: ["?", "Nothing could be rebuilt."],
   traced: ["→", "The source distribution explains every file but machine code. Nothing was rebuilt."],
   unexplained: ["!", "The source distribution does not explain everything. A rebuild may explain it."],
@@ -25,8 +25,8 @@ const RESULTS = {
 // What a wheel depends on that has a cause of differences.
 const DEPENDS_ON = {
   time: "when it is built",
-  path: "the folder it is built in",
-  home: "the builder's home folder",
+  path: "the directory it is built in",
+  home: "the builder's home directory",
   user: "the builder's user name",
   hostname: "the name of the machine",
   umask: "the builder's umask, in its file modes",
@@ -49,12 +49,12 @@ const DEPENDS_ON = {
 
 // What can change an installed package beyond its source.
 const CONCERNS = {
-  "not-in-sdist": "A file that is not in the source distribution and that no build gave.",
-  "other-code": "Code that the source does not give.",
-  "machine-code": "Machine code that does more than what the source gives.",
+  "not-in-sdist": "A file that is not in the source distribution and that no build produced.",
+  "other-code": "Code that is not in the source.",
+  "machine-code": "Machine code that does more than a build of the source.",
   grafted: "A shared library that was added after the build.",
-  "entry-points": "Other commands or plug-ins.",
-  requirements: "Other required packages.",
+  "entry-points": "Different commands or plug-ins.",
+  requirements: "Different required packages.",
 };
 
 // Where the files of a wheel come from, the worst first.

@@ -34,17 +34,16 @@ class FindingSeverityOrderTest {
             VerificationReportFixture.createMismatchResult(
                 "b", List.of(createAddedFileFinding("old.txt"))),
             VerificationReportFixture.createMismatchResult("c", findings));
-    List<String> lines = new ArrayList<>();
-    new VerificationTextFormatter(lines::add, false, false)
-        .print(VerificationReportFixture.createReport(wheels));
-    assertThat(String.join("\n", lines))
+    assertThat(
+            VerificationReportFixture.formatText(
+                VerificationReportFixture.createReport(wheels), false))
         .containsSubsequence(
             "start.pth",
             "(and 12 more files)",
             "import marker",
             "core.py",
-            "a0.txt is not in the source distribution (and 10 more in this folder)",
+            "a0.txt is not in the source distribution (and 10 more in this directory)",
             "old.txt",
-            "crlf.py differs only in line ends");
+            "crlf.py differs only in line endings");
   }
 }

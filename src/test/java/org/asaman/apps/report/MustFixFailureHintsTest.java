@@ -6,6 +6,7 @@ import java.util.List;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.CheckNotRunResult;
@@ -56,7 +57,10 @@ final class MustFixFailureHintsTest {
                 .stream()
                 .map(violation -> violation.toAcceptedFinding(ProjectName.of("tool"), "read"))
                 .toList());
-    List<String> lines = MustFixFailureHints.formatHints(VerificationReport.of(resultAfterAccept));
+    List<String> lines =
+        MustFixFailureHints.createWarnings(VerificationReport.of(resultAfterAccept)).stream()
+            .map(Message::oneLine)
+            .toList();
     assertThat(lines.isEmpty()).isEqualTo(resultAfterAccept.passes());
     return String.join("\n", lines);
   }
@@ -95,10 +99,11 @@ final class MustFixFailureHintsTest {
               case NO_ANSWER -> ".*run again";
               case QUARANTINED -> ".*remove it.*";
               case NOT_IN_INDEX -> ".*configure its index.*";
-              case OTHER_INPUTS -> ".*build it again with asaman sync or asaman build";
+              case OTHER_INPUTS -> ".*build it again";
               case CHANGED, NOT_IN_PLAN -> ".*find out who changed it.*";
               case OLD_PYTHON -> ".*older Python.*";
-              case UNREADABLE -> ".*package = \"tool==1.0\", result = \"unknown\".*";
+              case UNREADABLE ->
+                  ".*package = \"tool==1.0\", reason = \"WHY\", result = \"unknown\".*";
               default -> "";
             });
   }

@@ -3,7 +3,6 @@ package org.asaman.apps.report;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -42,10 +41,9 @@ class QuickCheckTextReportTest {
   }
 
   private static String formatReport(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
-    List<String> lines = new ArrayList<>();
-    new VerificationTextFormatter(lines::add, false, verbose)
-        .print(VerificationReport.of(new VerificationRunResult(wheels, VerificationCoverage.NONE)));
-    return String.join("\n", lines);
+    return VerificationReportFixture.formatText(
+        VerificationReport.of(new VerificationRunResult(wheels, VerificationCoverage.NONE)),
+        verbose);
   }
 
   @Test
@@ -59,7 +57,7 @@ class QuickCheckTextReportTest {
             "60 wheels hold machine code",
             "and 59 more wheels",
             "first()",
-            "A rebuild may explain it")
+            "\nhint: to see if a rebuild explains it")
         .containsOnlyOnce("first()")
         .doesNotContain("last()", "match", "unknown");
     assertThat(formatReport(wheels, true)).containsOnlyOnce("5 | last()");
@@ -85,7 +83,9 @@ class QuickCheckTextReportTest {
             "a\nb\nc\nd\n".getBytes(UTF_8));
     assertThat(
             FindingExcerptFormatter.formatPreview(
-                new VerificationFinding(FindingType.CHANGED_FILE, "a.py", true, true, changes), 3))
+                new VerificationFinding(FindingType.CHANGED_FILE, "a.py", true, true, changes),
+                DiffSideLabels.PUBLISHED_AND_SOURCE,
+                3))
         .containsExactly("   source | b", "published | pay()", "published | hide()");
   }
 

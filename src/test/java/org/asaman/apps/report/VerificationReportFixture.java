@@ -1,7 +1,12 @@
 package org.asaman.apps.report;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.ResultAndFindingFormatter;
@@ -32,6 +37,16 @@ final class VerificationReportFixture {
             List.of(),
             List.of(),
             sortedFindings));
+  }
+
+  /// Returns the text report as it is written to a pipe.
+  static String formatText(VerificationReport report, boolean verbose) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    new VerificationTextFormatter(
+            new Console(Map.of(), stream, stream).resultReportOutput(), false, verbose)
+        .print(report);
+    return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   static VerificationReport createReport(List<WheelVerificationResult> wheels) {

@@ -3,7 +3,6 @@ package org.asaman.apps.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationConfig;
@@ -58,14 +57,13 @@ final class VerificationSummaryTest {
                 VerificationReportFixture.createMismatchResult(
                     "a", List.of(VerificationFinding.of(FindingType.ADDED_FILE, "a.py"))),
                 new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
-                    .toVerificationResult(Release.parse("b==1"), List.of()),
+                    .toVerificationResult(Release.parse("b==1")),
                 WheelVerificationResult.unknown(
                     new DistributionFileId("c", "1", "c-1.tar.gz", ""), "is missing"),
                 WheelVerificationResult.of(
                     DistributionFileId.ofName(".venv"),
                     WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "has strays"))));
-    List<String> textLines = new ArrayList<>();
-    new VerificationTextFormatter(textLines::add, false, false).print(report);
+    List<String> textLines = VerificationReportFixture.formatText(report, false).lines().toList();
     String json = VerificationJsonFormatter.format("asaman 1", report);
     assertThat(
             List.of(

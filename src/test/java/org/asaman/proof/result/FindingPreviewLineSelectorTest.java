@@ -59,11 +59,20 @@ class FindingPreviewLineSelectorTest {
   }
 
   @Test
+  void previewsChangedLinesThatResembleDiffHeaders() {
+    assertThat(
+            FindingPreviewLineSelector.selectLines(
+                createChangedFileFinding("a\n--exec(x)\n", "b\n++check()\n"), 4))
+        .extracting(FindingPreviewLineSelector.Line::text)
+        .containsExactly("b", "++check()", "a", "--exec(x)");
+  }
+
+  @Test
   void describesRemovedOrMovedLineWhenNoLineWasAdded() {
     assertThat(
             ResultAndFindingFormatter.describeFinding(
                 createChangedFileFinding("a\n", "a\ncheck()\n")))
-        .isEqualTo("lacks a line that the source gives: check()");
+        .isEqualTo("is missing a line that the source has: check()");
     assertThat(
             ResultAndFindingFormatter.describeFinding(createChangedFileFinding("b\na\n", "a\nb\n")))
         .isEqualTo("has a line in another place than the source: b");

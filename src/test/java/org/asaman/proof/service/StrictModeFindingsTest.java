@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -37,11 +36,7 @@ class StrictModeFindingsTest {
   static Stream<WheelVerificationResult> resultsWithNotes() {
     WheelToSdistStageResult rebuildResult =
         WheelToSdistStageResult.of(
-            Release.parse("demo==1.0"),
-            WheelMatchLevel.REPACKED,
-            List.of(),
-            List.of(),
-            INFORMATIONAL_FINDINGS);
+            WheelMatchLevel.REPACKED, List.of(), List.of(), INFORMATIONAL_FINDINGS);
     GitRepositoryCheckResult.SourceRevision commit =
         new GitRepositoryCheckResult.SourceRevision(
             "x",

@@ -283,7 +283,9 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
           "built from source, as the index has no wheel: " + sourceBuiltReleases);
     }
     new VerificationTextFormatter(
-            options.console::printLine, options.commonOptions.quiet, options.commonOptions.verbose)
+            options.console.resultReportOutput(),
+            options.commonOptions.quiet,
+            options.commonOptions.verbose)
         .print(VerificationReport.of(policy.evaluate(results, coverage)));
   }
 

@@ -53,7 +53,8 @@ final class VerificationReportPrinter {
       console.reserveStdout();
     }
     report.warnings().forEach(console::warning);
-    new VerificationTextFormatter(console::printLine, commonOptions.quiet, commonOptions.verbose)
+    new VerificationTextFormatter(
+            console.resultReportOutput(), commonOptions.quiet, commonOptions.verbose)
         .print(report);
     switch (format) {
       case TEXT -> {}

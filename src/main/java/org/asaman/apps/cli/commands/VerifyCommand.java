@@ -293,6 +293,9 @@ public class VerifyCommand extends ProgramCommand {
     checkRequirementsExist();
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
+    if (syncOutputDirectories().findAny().isPresent()) {
+      console.useSyncedProjectHints();
+    }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
     if (!quick) {
       machineCodeOption.checkEnabledIfRequired(plan.options().policy());
@@ -539,7 +542,9 @@ public class VerifyCommand extends ProgramCommand {
         AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
             .createProjectPolicies(resolvedTargets)
             .evaluate(result.verification());
-    MustFixFailureHints.formatHints(VerificationReport.of(verification)).forEach(console::status);
+    MustFixFailureHints.createWarnings(
+            VerificationReport.of(verification, List.of(), plan.config().settingsFile()))
+        .forEach(console::warning);
     return verification;
   }
 
@@ -550,7 +555,8 @@ public class VerifyCommand extends ProgramCommand {
             plan.localWheels().isPresent()
                 ? List.of()
                 : ObsoleteAllowEntry.findAll(
-                    plan.config().verify(), verification, plan.targets().dependencyFiles())),
+                    plan.config().verify(), verification, plan.targets().dependencyFiles()),
+            plan.config().settingsFile()),
         console,
         commonOptions,
         reportWriter);

@@ -147,7 +147,8 @@ public final class AcceptFindingsPrompt {
   }
 
   private void printFindings(PackageFindings packageFindings, boolean verbose) {
-    new VerificationTextFormatter(console::status, true, verbose).print(packageFindings.report());
+    new VerificationTextFormatter(console.messagePrinter().toReportOutput(), true, verbose)
+        .print(packageFindings.report());
   }
 
   /// Shows `similarPackages` and asks for a reason. If the user gives one, accepts the findings of

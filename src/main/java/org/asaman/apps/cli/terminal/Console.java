@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.JsonReportFormatter;
+import org.asaman.apps.report.TextReportOutput;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
@@ -43,6 +45,7 @@ public final class Console {
   private final PrintStream out;
   private final PrintStream err;
   private boolean isStdoutReserved;
+  private boolean isSyncedProject;
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this.environment = Map.copyOf(environment);
@@ -191,6 +194,11 @@ public final class Console {
     resultPrinter().hint(hint);
   }
 
+  /// Returns the destination for a report on the result's stream.
+  public TextReportOutput resultReportOutput() {
+    return resultPrinter().toReportOutput();
+  }
+
   /// Prints a note that belongs to the result, on the result's stream.
   void resultNote(Message message) {
     resultPrinter().note(message);
@@ -201,8 +209,13 @@ public final class Console {
     messagePrinter().status(text);
   }
 
+  /// Keeps later errors from suggesting the commands that `asaman sync` replaces.
+  public void useSyncedProjectHints() {
+    isSyncedProject = true;
+  }
+
   public void error(Message message) {
-    messagePrinter().error(message);
+    messagePrinter().error(isSyncedProject ? SyncedProjectHints.adapt(message) : message);
   }
 
   public void warning(Message message) {

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.apps.report.TextReportOutput;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -32,6 +33,17 @@ public record MessagePrinter(
 
   /// Shorter plain lines are printed without the cost of querying the terminal.
   private static final int MIN_TERMINAL_WIDTH = 40;
+
+  private static final int MAX_REPORT_WIDTH = 100;
+
+  /// Returns the destination for a report, whose prose is wrapped even in a file or pipe.
+  TextReportOutput toReportOutput() {
+    int columns = terminalWidth.getAsInt();
+    int width = columns > 0 ? Math.min(columns, MAX_REPORT_WIDTH) : MAX_REPORT_WIDTH;
+    MessagePrinter printer = new MessagePrinter(out, () -> width, allowsColours && columns > 0);
+    return new TextReportOutput(
+        printer::status, line -> out.accept(List.of(escapeLine(line))), printer::hint, width);
+  }
 
   void error(Message message) {
     print("error:", "bold,red", message);

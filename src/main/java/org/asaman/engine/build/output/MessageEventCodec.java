@@ -52,7 +52,7 @@ final class MessageEventCodec {
         case "cause" -> message = message.withCause(value);
         case "output" -> message = message.withOutput(List.of(value));
         case "detail" -> message = message.withDetail(value);
-        case "advice" -> message = message.withHints(Hint.of(value));
+        case "advice" -> message = message.withHints(new Hint.Advice(value, fields.getLast()));
         case "command" -> message = message.withHints(Hint.command(value, items));
         case "snippet" -> message = message.withHints(Hint.snippet(value, items));
         default -> {
@@ -78,7 +78,8 @@ final class MessageEventCodec {
 
   private static String encodeHint(Hint hint) {
     return switch (hint) {
-      case Hint.Advice(String text) -> encodeLine("advice", text, List.of());
+      case Hint.Advice(String text, String textForSync) ->
+          encodeLine("advice", text, text.equals(textForSync) ? List.of() : List.of(textForSync));
       case Hint.Command(String text, List<String> arguments) ->
           encodeLine("command", text, arguments);
       case Hint.Snippet(String text, List<String> lines) -> encodeLine("snippet", text, lines);

@@ -33,6 +33,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 
 /// Runs programs inside a separate root file system (rootfs), such as a container image. Each
 /// program gets its own sandbox, and cannot see the host's operating system.
@@ -48,7 +49,7 @@ public record RootfsProgramRunner(
 
   /// The fix for a build lock whose conda packages are incomplete or no longer available.
   public static final Hint UPGRADE_LOCK_HINT =
-      Hint.of("to update the build lock, run `asaman sync --upgrade` or `asaman lock --upgrade`");
+      SyncedProjectHints.syncOrLock("to update the build lock, run", "--upgrade");
 
   /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";

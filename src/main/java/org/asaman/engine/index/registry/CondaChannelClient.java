@@ -31,6 +31,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads packages and repodata from a conda channel, with the same retries, timeouts,
@@ -108,7 +109,7 @@ public final class CondaChannelClient {
             file.filename(),
             "the download's size does not match the build lock",
             Hint.of("check who changed the build lock"),
-            Hint.of("then recreate it with `asaman sync --upgrade` or `asaman lock --upgrade`"));
+            SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"));
       }
       store.moveIn(target, digest);
     } finally {
@@ -222,8 +223,7 @@ public final class CondaChannelClient {
                   displayUrl,
                   "the file is missing from the conda channel",
                   Hint.of("if you use `--toolchain-mirror`, check its URL"),
-                  Hint.of(
-                      "if the file was deleted, run `asaman sync --upgrade` or `asaman lock --upgrade`")));
+                  SyncedProjectHints.syncOrLock("if the file was deleted, run", "--upgrade")));
       case Problem.IndexFailed failure ->
           new AsamanException(
               new Problem.IndexFailed(

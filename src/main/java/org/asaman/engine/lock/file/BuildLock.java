@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -184,7 +185,7 @@ public record BuildLock(
                     "%s was created with Python %s, but this is Python %s"
                         .formatted(file, interpreter.version(), currentPython.version()),
                     Hint.of("use Python " + interpreter.version() + " to get the same wheels"),
-                    Hint.of(
+                    SyncedProjectHints.unlessSynced(
                         "or run `asaman lock --hermetic`, which also locks Python and the compilers"))
                 .withDetail("wheels with compiled code may get different hashes"))
         .filter(_ ->

@@ -31,6 +31,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -49,8 +50,7 @@ import org.asaman.formats.toml.TomlTableReader;
 ///   build tool entries are then tolerated
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
   static final Hint RECREATE_HINT =
-      Hint.of(
-          "restore the file from git, or run `asaman sync --upgrade` or `asaman lock --upgrade`");
+      SyncedProjectHints.syncOrLock("restore the file from git, or run", "--upgrade");
 
   /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetBuildLock readProject(String text) {
@@ -74,7 +74,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           "the build lock has a merge conflict",
           isProjectLock
               ? Hint.command("to resolve it, run", "asaman", "lock", ".")
-              : Hint.of("to resolve it, run `asaman sync` or `asaman lock`"));
+              : SyncedProjectHints.syncOrLock("to resolve it, run"));
     }
     TomlTableReader root = TomlTableReader.parseLock(displayName, text, RECREATE_HINT);
     String format = root.string("lock-version");
@@ -89,7 +89,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               + " or "
               + BuildLockWriter.MULTI_TARGET_FORMAT,
           Hint.of("use the version of asaman that wrote this file"),
-          Hint.of("or recreate the file with `asaman sync --upgrade` or `asaman lock --upgrade`"));
+          SyncedProjectHints.syncOrLock("or recreate the file with", "--upgrade"));
     }
     HermeticBuildRules rules =
         hasTargets

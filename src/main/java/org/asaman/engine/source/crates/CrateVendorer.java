@@ -30,6 +30,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Vendors a package's Rust crates, so that its build needs no network. Each crate is verified
@@ -140,7 +141,7 @@ public record CrateVendorer(
           request.displayName(),
           "the build lock adds an unexpected Cargo.lock to this package",
           Hint.of("check who changed the build lock"),
-          Hint.of("then recreate it with `asaman sync --upgrade` or `asaman lock --upgrade`"));
+          SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"));
     }
   }
 

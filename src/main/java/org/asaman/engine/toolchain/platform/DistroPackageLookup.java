@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Finds the OS package that provides a header, library or program. After a failed build, asaman
@@ -134,15 +135,16 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   public Hint[] rustUpgradeHints(String version) {
     if (equals(CONDA_FORGE)) {
       return new Hint[] {
-        Hint.of("to lock a newer Rust, run `asaman sync --upgrade` or `asaman lock --upgrade`"),
+        SyncedProjectHints.syncOrLock("to lock a newer Rust, run", "--upgrade"),
         Hint.of(
             "if conda-forge or your mirror has no newer Rust, use an older version of the package")
       };
     }
     List<Hint> hints = new ArrayList<>();
+    hints.add(Hint.of("install a newer Rust with rustup"));
     hints.add(
-        Hint.of("pass `--toolchain rust=" + version + "` to `asaman build` or `asaman lock`"));
-    hints.add(Hint.of("or install a newer Rust with rustup"));
+        SyncedProjectHints.unlessSynced(
+            "or pass `--toolchain rust=" + version + "` to `asaman build` or `asaman lock`"));
     if (distribution.equals(Optional.of(Distribution.DEBIAN))) {
       hints.add(Hint.command("or run as root", "apt", "install", "rustc-web", "cargo-web"));
     }

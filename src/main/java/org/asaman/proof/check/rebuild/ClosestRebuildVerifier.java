@@ -103,7 +103,6 @@ record ClosestRebuildVerifier(
             && closestRebuild.comparison().matchLevel() == WheelMatchLevel.MATCH;
     return resultCollector.createResult(
         WheelToSdistStageResult.ofRebuild(
-            resultCollector.wheelToVerify.release(),
             comparison.byteMatchStatus(),
             comparison.findings(),
             isEditedLocally ? List.of(MismatchOrFailureCause.EDITED) : comparison.causes(),

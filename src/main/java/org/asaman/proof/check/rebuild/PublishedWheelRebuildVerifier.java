@@ -14,6 +14,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -96,7 +98,12 @@ public record PublishedWheelRebuildVerifier(
     resultCollector.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
     if (maxAttempts == 0) {
       return resultCollector.createNotComparedResult(
-          MismatchOrFailureCause.NOT_REBUILT, false, List.of());
+          MismatchOrFailureCause.NOT_REBUILT,
+          false,
+          Message.of(
+              MismatchOrFailureCause.NOT_REBUILT.description(),
+              Hint.of("run `asaman verify` without `--no-rebuild`")),
+          List.of());
     }
     SourcePackage source = commit.orElseGet(() -> fetchSdist(wheelToVerify, files));
     SdistFileListing sdistListing =
@@ -214,10 +221,11 @@ public record PublishedWheelRebuildVerifier(
         ? resultCollector.createNotComparedResult(
             MismatchOrFailureCause.OLD_PYTHON,
             false,
-            List.of(
-                "needs build tools that fail on a Python as new as yours; "
-                    + RebuildResultCollector.formatPythonInstallHint(
-                        resultCollector.suggestedOlderPython.get())))
+            Message.of("needs build tools that fail on a Python as new as yours")
+                .withHints(
+                    RebuildResultCollector.suggestOlderPython(
+                        resultCollector.suggestedOlderPython.get())),
+            List.of())
         : verificationResult;
   }
 }

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
@@ -59,29 +60,32 @@ final class RebuildResultCollector {
     MismatchOrFailureCause cause = failure.cause();
     boolean differs = failure.isIntegrityFailure();
     matchesIndex &= !(differs && wheelToVerify instanceof WheelToVerify.Published);
-    List<String> lines = new ArrayList<>(ProblemFormatter.lines(problem));
-    suggestedOlderPython
-        .filter(_ ->
-            cause == MismatchOrFailureCause.BUILD_FAILS || cause == MismatchOrFailureCause.NO_TOOLS)
-        .ifPresent(pythonVersion ->
-            lines.set(
-                0,
-                lines.getFirst()
-                    + "; the release is older than your Python, so "
-                    + formatPythonInstallHint(pythonVersion)));
-    unstableRustNote
-        .filter(_ -> cause == MismatchOrFailureCause.BUILD_FAILS)
-        .ifPresent(note -> lines.set(0, lines.getFirst() + "; " + note));
+    Message message = failure.describe(problem);
+    if (suggestedOlderPython.isPresent()
+        && (cause == MismatchOrFailureCause.BUILD_FAILS
+            || cause == MismatchOrFailureCause.NO_TOOLS)) {
+      message =
+          message
+              .withDetail("the release is older than your Python")
+              .withHints(suggestOlderPython(suggestedOlderPython.get()));
+    }
+    if (cause == MismatchOrFailureCause.BUILD_FAILS) {
+      message = message.withDetails(unstableRustNote.stream().toList());
+    }
+    List<String> lines = new ArrayList<>(message.withoutHints().lines());
     buildDate.flatMap(EstimatedWheelBuildDate::describeUncertainty).ifPresent(lines::add);
-    return createNotComparedResult(cause, differs, lines);
+    return createNotComparedResult(cause, differs, message, lines);
   }
 
-  static String formatPythonInstallHint(String pythonVersion) {
-    return "run `uv python install " + pythonVersion + "` (if you use `--python`, pass it too)";
+  static List<Hint> suggestOlderPython(String pythonVersion) {
+    return List.of(
+        Hint.command("to install an older Python, run", "uv", "python", "install", pythonVersion),
+        Hint.of("if you use `--python`, pass that version too"));
   }
 
   WheelVerificationResult createNotComparedResult(
-      MismatchOrFailureCause cause, boolean isKnownToDiffer, List<String> lines) {
+      MismatchOrFailureCause cause, boolean isKnownToDiffer, Message reason, List<String> lines) {
+    Message message = reason;
     boolean differs = isKnownToDiffer;
     List<String> remarks = new ArrayList<>();
     if (wheelToVerify instanceof WheelToVerify.OnDisk file) {
@@ -91,7 +95,8 @@ final class RebuildResultCollector {
         Optional<String> publishedSha256 = fetcher.findExpectedSha256(file);
         if (!publishedSha256.equals(localSha256)) {
           matchesIndex = false;
-          remarks.add(WheelPublicationInfo.formatMismatchMessage(publishedSha256));
+          message = Message.of(WheelPublicationInfo.formatMismatchMessage(publishedSha256));
+          remarks.add(message.summary());
           differs = differs || publishedSha256.isPresent();
         }
       } catch (AsamanException _) {
@@ -100,12 +105,11 @@ final class RebuildResultCollector {
     }
     remarks.addAll(lines);
     return createResult(
-        WheelToSdistStageResult.of(
-            wheelToVerify.release(),
+        WheelToSdistStageResult.ofFailure(
             differs ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+            message,
             List.of(cause),
-            remarks,
-            List.of()),
+            remarks),
         Optional.empty());
   }
 

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -45,22 +47,27 @@ public final class VenvBaseInterpreter {
 
   /// Returns an error message with a suggested fix if `pyvenv.cfg` could make Python load code that
   /// asaman cannot check.
-  public Optional<String> findConfigProblem() {
+  public Optional<Message> findConfigProblem() {
     if (config.isEmpty()) {
       return Optional.of(
-          "has an invalid line, a duplicate key or no absolute `home`; recreate the environment");
+          Message.of(
+              "has an invalid line, a duplicate key or no absolute `home`",
+              Hint.of("recreate the environment")));
     }
     if (interpreter.isEmpty()) {
       return Optional.of(
-          ("sets `home` to an unknown Python in %s; if you installed that Python,"
-                  + " pass its executable with `--python`, or else recreate the environment")
-              .formatted(FindingCollector.sanitizeDetail(config.get().home().toString())));
+          Message.of(
+              "sets `home` to an unknown Python in "
+                  + FindingCollector.sanitizeDetail(config.get().home().toString()),
+              Hint.of("if you installed that Python, pass its executable with `--python`"),
+              Hint.of("or else recreate the environment")));
     }
     return config
         .filter(PyvenvConfig::includesSystemSitePackages)
         .map(_ ->
-            "lets Python import packages from outside the environment;"
-                + " set `include-system-site-packages = false`");
+            Message.of(
+                "lets Python import packages from outside the environment",
+                Hint.of("set `include-system-site-packages = false`")));
   }
 
   private boolean isHomeOfInterpreter(Path home, PythonInterpreter python) {

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -96,7 +97,7 @@ public record VenvDifferences(
         strayFiles,
         strayFiles.stream().filter(verifier::isStrayDataFile).collect(Collectors.toSet()),
         staleBytecode,
-        baseInterpreter.findConfigProblem(),
+        baseInterpreter.findConfigProblem().map(Message::oneLine),
         baseInterpreter.interpreter().isPresent(),
         verifier.listUncheckedStartupFiles());
   }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.CheckNotRunResult;
@@ -30,6 +31,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// One wheel's verification result in the `asaman/verify/1` JSON format, which is used by reports,
 /// the cache and the server's database.
@@ -64,6 +66,8 @@ public record WheelVerificationResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
         Optional<String> earlierSdist) {
+  private static final String EXPLANATION_FIELD = "explanation";
+
   private static final JsonMapper JSON_MAPPER =
       JsonMapper.builder()
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -145,16 +149,32 @@ public record WheelVerificationResultJson(
     return JSON_MAPPER.writeValueAsString(of(wheelResult));
   }
 
-  public static WheelVerificationResult deserialize(String json) {
-    return JSON_MAPPER.readValue(json, WheelVerificationResultJson.class).toResult();
+  /// Like [#serialize], but also keeps the causes and hints of a failure, so that a cached failure
+  /// prints like a new one.
+  public static String serializeForCache(WheelVerificationResult wheelResult) {
+    ObjectNode json = JSON_MAPPER.valueToTree(of(wheelResult));
+    wheelResult
+        .wheelComparison()
+        .explanation()
+        .ifPresent(message -> json.putPOJO(EXPLANATION_FIELD, MessageJson.of(message)));
+    return JSON_MAPPER.writeValueAsString(json);
   }
 
-  private WheelVerificationResult toResult() {
+  public static WheelVerificationResult deserialize(String json) {
+    JsonNode tree = JSON_MAPPER.readTree(json);
+    return JSON_MAPPER
+        .treeToValue(tree, WheelVerificationResultJson.class)
+        .toResult(
+            tree.optional(EXPLANATION_FIELD)
+                .map(node -> JSON_MAPPER.treeToValue(node, MessageJson.class).toMessage()));
+  }
+
+  private WheelVerificationResult toResult(Optional<Message> explanation) {
     List<VerificationFinding> findings = VerificationFindingJson.toFindings(List.of(members));
     Optional<QuickCheckResult> quickCheck = contents.map(QuickCheckJson::toResult);
     WheelToSdistStageResult outcome =
         result == WheelMatchLevel.UNKNOWN
-            ? new CheckNotRunResult(summary, causes, detail, findings)
+            ? new CheckNotRunResult(summary, causes, detail, findings, explanation)
             : new RebuildCheckResult(
                 result,
                 summary,
@@ -162,7 +182,8 @@ public record WheelVerificationResultJson(
                 noted.orElseGet(this::inferNotedFromSummary),
                 causes,
                 detail,
-                findings);
+                findings,
+                explanation);
     boolean isQuickCheckOnly =
         outcome instanceof CheckNotRunResult
             && causes.contains(MismatchOrFailureCause.SCREENED_ONLY);

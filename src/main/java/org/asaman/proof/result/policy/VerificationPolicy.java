@@ -126,17 +126,20 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     ViolationsByAcceptance partitionedViolations =
         ViolationsByAcceptance.partition(wheel, violations, config.acceptedFindings());
     Set<VerificationFinding> acceptedFindings = partitionedViolations.acceptedFindings();
+    // An allow entry covers the wheel's differences, but not its new capabilities.
     WheelToSdistStageResult remainingResult =
         comparison.withFindings(
-            comparison.findings().stream()
-                .filter(finding -> !acceptedFindings.contains(finding))
-                .toList());
+            status == PolicyDecisionStatus.ALLOWED
+                ? List.of()
+                : comparison.findings().stream()
+                    .filter(finding -> !acceptedFindings.contains(finding))
+                    .toList());
     return new VerificationPolicyDecision<>(
         partitionedViolations.areAllAccepted()
             ? PolicyDecisionStatus.ACCEPTED
             : PolicyDecisionStatus.FAILS,
         remainingResult,
-        List.of(),
+        allowEntries,
         partitionedViolations);
   }
 

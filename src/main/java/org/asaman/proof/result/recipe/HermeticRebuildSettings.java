@@ -32,7 +32,7 @@ public record HermeticRebuildSettings(
     RebuildRecipe.requireMatch(
         platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM_TAG_REGEX);
     if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
-      throw new IllegalArgumentException("no wheel has that time");
+      throw new IllegalArgumentException("the timestamp is out of range for a wheel");
     }
   }
 
@@ -56,7 +56,7 @@ public record HermeticRebuildSettings(
   /// Returns a report line that lists the conda-forge packages and environment variables used for
   /// the rebuild.
   public String describeToolchain() {
-    return "was rebuilt with the packages of conda-forge that its source pins: "
+    return "was rebuilt with the conda-forge packages that its source locks: "
         + parseToolchain().packages().stream()
             .map(CondaPackage::displayName)
             .sorted()

@@ -75,7 +75,7 @@ public record PublisherBuildSettings(
     switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
     options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
     if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
-      throw new IllegalArgumentException("no wheel has that time");
+      throw new IllegalArgumentException("the timestamp is out of range for a wheel");
     }
     RebuildRecipe.requireMatch(umask, "0[0-7]{2}");
     folder.ifPresent(

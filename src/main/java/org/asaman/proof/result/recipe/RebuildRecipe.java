@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -54,6 +55,11 @@ public record RebuildRecipe(
     @JsonUnwrapped PublisherBuildSettings imitation,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RebuildCompilerSettings> compilation,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HermeticRebuildSettings> hermetic) {
+  private static final Message INVALID_RECIPE =
+      Message.of(
+          "the file is not a valid recipe for rebuilding a wheel",
+          Hint.of("to write it again, run `asaman verify` with `--recipes` on the package"));
+
   public static final String FILE_SUFFIX = ".recipe.json";
 
   private static final String SCHEMA = "asaman/recipe/1";
@@ -109,7 +115,7 @@ public record RebuildRecipe(
 
   static void requireMatch(String text, String pattern) {
     if (!text.matches(pattern)) {
-      throw new IllegalArgumentException("'" + text + "' cannot be");
+      throw new IllegalArgumentException("invalid value '" + text + "'");
     }
   }
 
@@ -145,7 +151,7 @@ public record RebuildRecipe(
   public static RebuildRecipe read(Path file) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-        throw AsamanException.badFile(file, "is not a recipe");
+        throw AsamanException.badFile(file, INVALID_RECIPE);
       }
       JsonNode json = JSON_MAPPER.readTree(Files.readString(file));
       if (json.path("schema").asString("").equals(SCHEMA)) {
@@ -156,8 +162,7 @@ public record RebuildRecipe(
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
-    throw AsamanException.badFile(
-        file, "is no recipe", Hint.of("write it again with asaman verify --recipes"));
+    throw AsamanException.badFile(file, INVALID_RECIPE);
   }
 
   /// Returns a copy of this recipe that targets another wheel of the same release.

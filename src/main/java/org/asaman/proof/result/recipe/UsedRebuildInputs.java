@@ -8,7 +8,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// Records which inputs were used to verify a wheel in the user's wheelhouse.
 ///
 /// @param kind how completely the project's lock files cover the wheel
-/// @param file the user's file that supplied the inputs
+/// @param file the user's file that supplied the inputs; empty for a published wheel
 /// @param options the `asaman build` options that appear only in the wheel's build record
 /// @param rebuilt the build record of a rebuild that reproduced the wheel. Attestations use this
 ///   record, never the one that came with the wheel
@@ -23,6 +23,10 @@ public record UsedRebuildInputs(
   public static UsedRebuildInputs forPublishedWheel(
       LockCoverage kind, Optional<RebuildRecipe.PublishedFile> sdist) {
     return new UsedRebuildInputs(kind, "", List.of(), Optional.empty(), sdist);
+  }
+
+  public boolean isForLocallyBuiltWheel() {
+    return !file.isEmpty();
   }
 
   /// How completely the project's lock files specify a wheel and its build inputs.

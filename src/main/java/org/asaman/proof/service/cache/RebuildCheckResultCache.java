@@ -48,7 +48,7 @@ public record RebuildCheckResultCache(
           .ifPresent(wheelKey ->
               store.putValue(
                   createCacheKey(wheelKey, isPassing),
-                  WheelVerificationResultJson.serialize(result)));
+                  WheelVerificationResultJson.serializeForCache(result)));
     }
   }
 
@@ -63,7 +63,8 @@ public record RebuildCheckResultCache(
   public void putLatest(WheelToVerify wheel, WheelVerificationResult result) {
     if (result.matchLevel() != WheelMatchLevel.UNKNOWN) {
       latestResultKey(wheel)
-          .ifPresent(key -> store.putValue(key, WheelVerificationResultJson.serialize(result)));
+          .ifPresent(
+              key -> store.putValue(key, WheelVerificationResultJson.serializeForCache(result)));
     }
   }
 

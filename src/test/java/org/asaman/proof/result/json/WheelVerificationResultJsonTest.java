@@ -2,6 +2,10 @@ package org.asaman.proof.result.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
@@ -9,6 +13,26 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
 class WheelVerificationResultJsonTest {
+  @Test
+  void keepsTypedHintsInCacheAndTheirTextElsewhere() {
+    WheelVerificationResult result =
+        WheelVerificationResult.unknown(
+            DistributionFileId.ofName("tool"),
+            Message.of(
+                    "failed",
+                    Hint.of("wait"),
+                    Hint.command("run", "uv"),
+                    Hint.snippet("add", List.of("a = 1")))
+                .withCause("why"));
+    assertThat(
+            WheelVerificationResultJson.deserialize(
+                WheelVerificationResultJson.serializeForCache(result)))
+        .isEqualTo(result);
+    assertThat(WheelVerificationResultJson.serialize(result))
+        .contains("failed: why; wait; run `uv`; add: a = 1")
+        .doesNotContain("explanation");
+  }
+
   @Test
   void preservesFindingMessageWhenReadingLegacyJson() {
     WheelVerificationResult legacyResult =

@@ -8,12 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistStageResult;
@@ -82,6 +85,26 @@ class VerificationPolicyTest {
                 .wheelDecision()
                 .status())
         .isEqualTo(PolicyDecisionStatus.FAILS);
+  }
+
+  @Test
+  void keepsAllowEntryOfWheelThatFailsForNewCapability(@TempDir Path directory) throws IOException {
+    VerificationConfig config =
+        createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256())
+            .config()
+            .withFlagIf(BooleanVerificationSetting.STRICT, true);
+    WheelVerificationResult wheel =
+        createResult(WheelMatchLevel.DIFFERS)
+            .mapFindings(_ -> List.of(VerificationFinding.of(FindingType.ADDED_FILE, "old.py")))
+            .withPublication(
+                WheelPublicationInfo.INDEX_NOT_QUERIED.withYankReasonAndCapabilities(
+                    Optional.empty(),
+                    List.of(VerificationFinding.of(FindingType.NEW_IN_UPDATE, "a.pth"))));
+    VerificationPolicyDecision<?> decision =
+        VerificationPolicy.of(Optional.empty(), config).evaluate(wheel).wheelDecision();
+    assertThat(decision.fails()).isTrue();
+    assertThat(decision.allowEntries()).isEqualTo(config.allow());
+    assertThat(decision.remainingResult().findings()).isEmpty();
   }
 
   @Test

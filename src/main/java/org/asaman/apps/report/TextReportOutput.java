@@ -1,0 +1,11 @@
+package org.asaman.apps.report;
+
+import java.util.function.Consumer;
+import org.asaman.formats.problem.Hint;
+
+/// The destination of a text report. Every printer must escape its input, which is untrusted.
+///
+/// @param prose prints a sentence, wrapped to `width` columns
+/// @param verbatim prints a line quoted from a file, without wrapping
+public record TextReportOutput(
+    Consumer<String> prose, Consumer<String> verbatim, Consumer<Hint> hint, int width) {}
