@@ -19,7 +19,7 @@ from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
 ROOT = Path(__file__).resolve().parents[2]
-CLASS_LIST = "org.asaman.apps.cli.JvmClassArchiveListGenerator"
+CLASS_LIST = "org.asaman.apps.cli.ClassDataSharingListGenerator"
 QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
 INDEX_HINT = Hint("check your network connection and pip's index settings")

@@ -215,7 +215,7 @@ class RunTime(BuildHookInterface):
         """The classes as the JVM has them in memory, in the place where it looks, so that it starts sooner.
 
         Equal lists give equal archives. So this one holds what a plain start loads, which is always
-        the same, and what JvmClassArchiveListGenerator lists. What was resolved of each class (`@cp`) changes from run to run, and is left out.
+        the same, and what ClassDataSharingListGenerator lists. What was resolved of each class (`@cp`) changes from run to run, and is left out.
         """
         wheel_parts.run(*jvm(image, None, "-Xshare:off", "-XX:DumpLoadedClassList=%s" % (work / "loaded")), "--help")
         loaded = (work / "loaded").read_text().splitlines()

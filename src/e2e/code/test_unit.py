@@ -6,7 +6,7 @@ from harness import CHECKOUT, maven
 # A Java test skips itself if it lacks one of these.
 NEEDS = [getattr(pytest.mark, need)(optional=True) for need in "root faketime cargo patchelf bzip2 zstd postgresql".split()]
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(5400), *NEEDS]
-SLOWEST = """BuildBackendSimulatorPropertyTest TamperedBuildInputsPropertyTest VerifyAgainstPipAndUvPropertyTest
+SLOWEST = """BuildBackendSimulatorPropertyTest TamperedBuildInputsPropertyTest VerifyAgreesWithPipAndUvTest
     X86ProverAgainstEmulatorTest VerifyFreshVenvTest StressCommandTest""".split()
 
 

@@ -12,7 +12,7 @@ from typing import Any
 import unicorn
 from unicorn import x86_const as x86
 
-# The addresses of TestFunction.java.
+# The addresses of X86FunctionFixture.java.
 CODE = 0x7654_0000
 HELPER = CODE + 0x2_0000
 CONSTANTS = range(CODE + 0x3_0000, CODE + 0x3_1000)

@@ -1,4 +1,4 @@
-"""Writes random projects, and builds them with the real backend, for BackendPropertyTest.
+"""Writes random projects, and builds them with the real backend, for BuildBackendSimulatorPropertyTest.
 
 Usage: random_projects.py BACKEND SEED COUNT FOLDER
 

@@ -59,7 +59,7 @@ class ArchitectureTest {
           .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
 
   @Test
-  void importsClassesFromAllFiveLayers() {
+  void assignsEveryClassToOneOfFiveLayers() {
     assertThat(PRODUCTION_CLASSES.size()).isGreaterThan(350);
     assertThat(
             PRODUCTION_CLASSES.stream()
@@ -94,7 +94,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsSubprocessesAndNetworkInFormatsLayer() {
+  void forbidsSubprocessesAndNetworkInFileFormatCode() {
     noClasses()
         .that()
         .resideInAPackage(ROOT_PACKAGE + ".formats..")
@@ -110,7 +110,7 @@ class ArchitectureTest {
   /// Subclasses of [TargetSystem] must not be public. Code that runs builds must not check whether
   /// a toolchain is hermetic, because that decision belongs to the build planner.
   @Test
-  void hidesTargetSystemSubclassesFromBuildExecution() {
+  void keepsBuildExecutionIndependentOfToolchainType() {
     assertThat(TargetSystem.class.getPermittedSubclasses())
         .hasSize(4)
         .noneMatch(subclass -> java.lang.reflect.Modifier.isPublic(subclass.getModifiers()));
@@ -132,7 +132,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsPlanningCodeToDependOnExecutionCode() {
+  void keepsBuildPlanningIndependentOfBuildExecution() {
     noClasses()
         .that()
         .resideInAnyPackage(
@@ -147,7 +147,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsExecutionCodeToReadProjectFiles() {
+  void forbidsReadingLockFilesDuringBuildExecution() {
     noClasses()
         .that()
         .resideInAnyPackage(EXECUTION_PACKAGES)
@@ -162,7 +162,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsSyncPlanningToUseFileSystemOrBuildEngine() {
+  void keepsSyncPlanningFreeOfSideEffects() {
     noClasses()
         .that()
         .haveNameMatching(
@@ -175,7 +175,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void confinesLegacyProjectLayoutToSyncReadPackage() {
+  void handlesLegacyProjectLayoutsInOnePackageOnly() {
     assertThat(
             PRODUCTION_CLASSES
                 .get(ROOT_PACKAGE + ".sync.read.ProjectLayout$ChoiceSource")
@@ -186,7 +186,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void confinesSyncConfigLookupToSyncReadPackage() {
+  void readsSyncSettingsInOnePackageOnly() {
     assertThat(
             PRODUCTION_CLASSES
                 .get(ProjectConfig.class)
@@ -234,7 +234,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void allowsStdioExitAndGetenvOnlyInCli() {
+  void allowsSystemOutAndSystemExitOnlyInCliCode() {
     noClasses()
         .that()
         .resideOutsideOfPackage(Main.class.getPackageName() + "..")
@@ -246,7 +246,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsJdkCompressionOutsideServer() {
+  void forbidsNonReproducibleJdkCompression() {
     noClasses()
         .that()
         .resideOutsideOfPackage(
@@ -279,7 +279,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void forbidsAppsLayerToEvaluatePolicyRules() {
+  void keepsPassOrFailLogicOutOfUserInterfaceCode() {
     noClasses()
         .that()
         .resideInAPackage(ROOT_PACKAGE + ".apps..")
@@ -298,14 +298,14 @@ class ArchitectureTest {
   }
 
   @Test
-  void allowsOnlyVerificationPolicyToCreateDecisions() {
+  void letsOnlyVerificationPolicyDecidePassOrFail() {
     assertThat(PRODUCTION_CLASSES.get(VerificationPolicyDecision.class).getConstructorCallsToSelf())
         .isNotEmpty()
         .allMatch(call -> call.getOriginOwner().isEquivalentTo(VerificationPolicy.class));
   }
 
   @Test
-  void keepsModelAndPolicyIndependentOfEngineAndChecks() {
+  void keepsResultClassesIndependentOfBuildEngine() {
     noClasses()
         .that()
         .resideInAnyPackage("..proof.result", "..proof.result.policy")
@@ -329,11 +329,11 @@ class ArchitectureTest {
   }
 
   @Test
-  void runsVerificationStagesFromOneClassOnly() {
+  void runsWheelChecksOnlyFromVerificationPipeline() {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.check|WheelWithBuildRecordVerifier\\.verifyAll|GitRepositoryCheckRunner\\.check(Wheel|Sdists))\\(.+\\)")
+            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.check|LocallyBuiltWheelVerifier\\.verifyAll|GitRepositoryCheckRunner\\.check(Wheel|Sdists))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()
@@ -344,7 +344,7 @@ class ArchitectureTest {
   /// The JSON writer is exempt from this rule, because its output includes each full
   /// [WheelVerificationResult].
   @Test
-  void forbidsReportFormattersToUsePolicyOrRawResults() {
+  void keepsPassOrFailLogicOutOfReportFormatters() {
     noClasses()
         .that()
         .haveNameMatching(".*\\.report\\.Verification(Text|Markdown|Sarif)Formatter.*")

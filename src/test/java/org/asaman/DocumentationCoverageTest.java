@@ -34,7 +34,7 @@ final class DocumentationCoverageTest {
   }
 
   @Test
-  void keepsGeneratedRulesPageUpToDate() throws IOException {
+  void keepsGeneratedDocumentationUpToDate() throws IOException {
     byte[] generatedPage =
         new ProcessBuilder("tools/rules").start().getInputStream().readAllBytes();
 

@@ -133,7 +133,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void warnsOnceAndSuggestsTomlWhenSyncSettingsAreMissing() throws Exception {
+  void warnsWhenPyprojectHasNoSyncSettings() throws Exception {
     replaceInFile(PYPROJECT_FILE, SYNC_SETTINGS_TOML, "");
     previewSync();
     assertThat(events).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
@@ -185,7 +185,7 @@ final class SyncPlanTest {
           build-rules = 2          | build-rules = 1       | build rules 1
           build-rules = 2          | build-deps = "source" | with build tools from source
           """)
-  void failsLockedSyncWhenLockFileContradictsSettings(
+  void rejectsLockFileThatContradictsSettingsInLockedMode(
       String oldText, String newText, String expectedMessage) throws Exception {
     replaceInFile(PYPROJECT_FILE, oldText, newText);
     assertThat(previewSync().settings()).isEmpty();
@@ -193,7 +193,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void ignoresPythonVersionInLockFileWhenEvaluatingMarkers() throws Exception {
+  void evaluatesMarkersWithPythonVersionFromSettings() throws Exception {
     replaceInFile("uv.lock", "python_full_version < '3.12'", "python_full_version < '3.11.3'");
     replaceInFile(PYPROJECT_FILE, "python_version < '3.12'", "python_full_version < '3.11.3'");
     replaceInFile(BUILD_LOCK_FILE, "version = \"3.11.17\"", "version = \"3.11.2\"");
@@ -209,7 +209,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void updatesOnlyPythonSettingWhenPythonOptionIsGiven() throws Exception {
+  void savesPythonVersionsFromCommandLineToSettings() throws Exception {
     assertThat(
             previewSync(false, request -> request.withPythons(List.of("3.13", "3.12")))
                 .settings()
@@ -221,7 +221,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void allowsOnlyConfiguredPythonVersionsInLockedSync() throws Exception {
+  void rejectsUnconfiguredPythonVersionInLockedMode() throws Exception {
     assertThat(previewSync(true, request -> request.withPythons(List.of("3.12"))))
         .isEqualTo(previewSync());
     assertThatThrownBy(() -> previewSync(true, request -> request.withPythons(List.of("3.13"))))
@@ -251,7 +251,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void rejectsPatchForOnlyBinaryPackage() throws Exception {
+  void rejectsSourcePatchForBinaryOnlyPackage() throws Exception {
     append("fix.patch", "");
     append(PYPROJECT_FILE, "[tool.asaman.packages.closed]\npatches = ['fix.patch']\n");
     assertThatThrownBy(this::previewSync).hasMessageContaining("has a patch for closed");
@@ -287,7 +287,7 @@ final class SyncPlanTest {
           "web",     | "web>0",        | requires of web
           "web",     | ''              | has web, which pyproject.toml no longer requires
           """)
-  void failsLockedSyncWhenUvLockIsOutdated(String oldText, String newText, String expectedMessage)
+  void rejectsOutdatedUvLockInLockedMode(String oldText, String newText, String expectedMessage)
       throws Exception {
     replaceInFile(PYPROJECT_FILE, oldText, newText);
     assertLockedSyncFails(expectedMessage);
@@ -310,13 +310,13 @@ final class SyncPlanTest {
   }
 
   @Test
-  void ignoresInvalidMarkerWhenCheckingUvLockIsCurrent() throws Exception {
+  void toleratesInvalidEnvironmentMarkerInPyproject() throws Exception {
     replaceInFile(PYPROJECT_FILE, "\"web\",", "\"web; python_version < '<3.10'\",");
     assertNothingToDo();
   }
 
   @Test
-  void ignoresPoetryAndPdmSettingsWhenCheckingUvLockIsCurrent() throws Exception {
+  void ignoresPoetryAndPdmDependenciesInUvProject() throws Exception {
     append(
         PYPROJECT_FILE,
         "[tool.poetry.group.dev.dependencies]\nblack = '*'\n[tool.pdm.dev-dependencies]\ntest = ['pytest']\n");
@@ -324,7 +324,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void ignoresGeneratedFilesWhenFindingProjectOfWheelDirectory() throws Exception {
+  void findsProjectRootFromNestedWheelDirectory() throws Exception {
     append(PYPROJECT_FILE, "output = 'vendor/wheels'\n");
     append("vendor/verified-requirements.txt", "");
     assertThat(SyncOutputFolder.find(projectDirectory.resolve("vendor/wheels")).getFirst().root())
@@ -332,7 +332,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void findsProjectOfWheelDirectoryDespiteCorruptLockFile() throws Exception {
+  void findsProjectFromWheelDirectoryDespiteCorruptLockFile() throws Exception {
     append(PYPROJECT_FILE, "output = 'vendor/python'\n");
     append("vendor/verified-x.txt", "");
     append("vendor/verified-x.build.toml", "# options = ['--nonsense']\n");
@@ -360,7 +360,7 @@ final class SyncPlanTest {
   }
 
   @Test
-  void rewritesReformattedRequirementsFileUnlessSyncIsLocked() throws Exception {
+  void toleratesReformattedRequirementsFileInLockedMode() throws Exception {
     replaceInFile(VERIFIED_FILE, "# Written", "\uFEFF# Written");
     replaceInFile(VERIFIED_FILE, "\n", "\r\n");
     assertNothingToDo();
@@ -382,13 +382,13 @@ final class SyncPlanTest {
         "# Å-f more",
         "-r verified-uv.txt"
       })
-  void failsLockedSyncWhenRequirementsFileHasInjectedLine(String line) throws Exception {
+  void rejectsTamperedRequirementsFileInLockedMode(String line) throws Exception {
     append(VERIFIED_FILE, line + "\n");
     assertLockedSyncFails(VERIFIED_FILE);
   }
 
   @Test
-  void findsProjectFromSubdirectoryButNotFromNestedProject() throws Exception {
+  void findsNearestEnclosingProjectFromSubdirectory() throws Exception {
     append("tests/unit/test.py", "");
     append("other/pyproject.toml", "[project]\nname = 'other'\n");
     assertThat(ProjectFinder.find(projectDirectory.resolve("tests/unit")).output())

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli;
 
-import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
 import picocli.CommandLine;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
       "asaman stress .              test whether your project builds reproducibly",
       "asaman-generate              list the hashes of your built wheels for pip"
     })
-final class AsamanCommand extends ProgramCommand {
+final class AsamanCommand extends AbstractCliCommand {
   @Override
   public Integer call() {
     CommandLine rootCommand = CommandLineRunner.createAsamanCommandLine(console);

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.AffectedCommand;
 import org.asaman.apps.cli.commands.BuildCommand;
 import org.asaman.apps.cli.commands.BundleCommand;
@@ -30,7 +31,6 @@ import org.asaman.apps.cli.commands.EvidenceCommand;
 import org.asaman.apps.cli.commands.GenerateCommand;
 import org.asaman.apps.cli.commands.KeyCommand;
 import org.asaman.apps.cli.commands.LockCommand;
-import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.commands.SbomCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
@@ -68,7 +68,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       Set.of("-h", "--help", HELP_ALL_OPTION, "-V", "--version");
 
   /// The factory for each subcommand name, in the order that `asaman --help` lists the subcommands.
-  private static final Map<String, Supplier<ProgramCommand>> SUBCOMMANDS = new LinkedHashMap<>();
+  private static final Map<String, Supplier<AbstractCliCommand>> SUBCOMMANDS =
+      new LinkedHashMap<>();
 
   static {
     SUBCOMMANDS.put("sync", SyncCommand::new);
@@ -182,7 +183,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
           parseResult.hasSubcommand() ? parseResult.subcommand() : parseResult;
       CommandSpec command = commandParseResult.commandSpec();
       if (commandParseResult.isUsageHelpRequested()
-          || !(command.userObject() instanceof ProgramCommand programCommand)) {
+          || !(command.userObject() instanceof AbstractCliCommand programCommand)) {
         return List.of();
       }
       return programCommand.readDefaultArguments().stream()
@@ -300,7 +301,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
             .replaceFirst("positional parameter at index \\S+ \\((.*?)\\)", "$1")
             .replaceFirst("expected one of \\[(.*?)] \\(case-insensitive\\)", "expected one of $1,")
             .replaceFirst("is not an? (int|long)$", "is not a whole number");
-    console.problem(
+    console.printProblem(
         e instanceof UnmatchedArgumentException unmatchedError
             ? describeUnknownArgument(unmatchedError, hint)
             : new Problem.Usage(formatParserError(message).withHints(hint)));
@@ -411,7 +412,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
   private int reportFailure(Exception e) {
     return switch (e) {
       case AsamanException asamanError -> {
-        console.problem(asamanError.problem());
+        console.printProblem(asamanError.problem());
         yield ExitCode.forProblem(asamanError.problem());
       }
       case MachineSetupException setupError -> {

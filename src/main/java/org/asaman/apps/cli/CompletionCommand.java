@@ -3,8 +3,8 @@ package org.asaman.apps.cli;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.BuildCommand;
-import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     header = "Print a shell completion script.",
     description = "To enable completion in this shell, run `source <(asaman completion bash)`.",
     exitCodeList = "0:the script was printed")
-final class CompletionCommand extends ProgramCommand {
+final class CompletionCommand extends AbstractCliCommand {
   /// The supported shells. Bash and zsh get an identical completion script.
   enum Shell {
     BASH,

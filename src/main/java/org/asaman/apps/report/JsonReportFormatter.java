@@ -72,42 +72,46 @@ public final class JsonReportFormatter {
     }
   }
 
-  public static String verdicts(String programVersion, List<WheelReproducibilityResult> verdicts) {
+  public static String formatReproducibilityReport(
+      String programVersion, List<WheelReproducibilityResult> results) {
     Map<String, Object> document = createDocument("asaman/stress/1", programVersion);
-    document.put("wheels", verdicts.stream().map(JsonReportFormatter::verdict).toList());
+    document.put("wheels", results.stream().map(JsonReportFormatter::toResultJson).toList());
     return serialize(document);
   }
 
-  private static Map<String, Object> verdict(WheelReproducibilityResult verdict) {
-    Map<String, Object> wheel = new LinkedHashMap<>();
-    wheel.put("name", verdict.name());
-    wheel.put("version", verdict.version());
-    wheel.put("filename", verdict.filename());
-    wheel.put("sha256", verdict.sha256());
-    wheel.put("verdict", verdict.verdict());
-    wheel.put("rebuilds", verdict.rebuilds());
-    wheel.put("causes", verdict.causes().stream().map(JsonReportFormatter::finding).toList());
-    wheel.put("naked-tried", verdict.causesWithoutAsaman().isPresent());
-    wheel.put(
+  private static Map<String, Object> toResultJson(WheelReproducibilityResult result) {
+    Map<String, Object> wheelJson = new LinkedHashMap<>();
+    wheelJson.put("name", result.name());
+    wheelJson.put("version", result.version());
+    wheelJson.put("filename", result.filename());
+    wheelJson.put("sha256", result.sha256());
+    wheelJson.put("verdict", result.verdict());
+    wheelJson.put("rebuilds", result.rebuilds());
+    wheelJson.put(
+        "causes", result.causes().stream().map(JsonReportFormatter::toFindingJson).toList());
+    wheelJson.put("naked-tried", result.causesWithoutAsaman().isPresent());
+    wheelJson.put(
         "naked",
-        verdict.causesWithoutAsaman().orElse(List.of()).stream()
-            .map(JsonReportFormatter::finding)
+        result.causesWithoutAsaman().orElse(List.of()).stream()
+            .map(JsonReportFormatter::toFindingJson)
             .toList());
-    wheel.put("notes", verdict.notes());
-    verdict.problem().ifPresent(problem -> wheel.put("problem", ProblemFormatter.lines(problem)));
-    wheel.put("seconds", verdict.duration().toMillis() / 1000.0);
-    return wheel;
+    wheelJson.put("notes", result.notes());
+    result
+        .problem()
+        .ifPresent(problem -> wheelJson.put("problem", ProblemFormatter.lines(problem)));
+    wheelJson.put("seconds", result.duration().toMillis() / 1000.0);
+    return wheelJson;
   }
 
-  private static Map<String, Object> finding(NondeterminismFinding finding) {
-    Map<String, Object> cause = new LinkedHashMap<>();
-    cause.put("cause", finding.cause());
-    cause.put("variations", finding.variations());
-    cause.put("members", finding.affectedMembers());
-    cause.put("detail", NondeterminismFindingFormatter.formatDetail(finding));
-    cause.put("hint", NondeterminismFindingFormatter.formatHint(finding).oneLine());
-    cause.put(
+  private static Map<String, Object> toFindingJson(NondeterminismFinding finding) {
+    Map<String, Object> findingJson = new LinkedHashMap<>();
+    findingJson.put("cause", finding.cause());
+    findingJson.put("variations", finding.variations());
+    findingJson.put("members", finding.affectedMembers());
+    findingJson.put("detail", NondeterminismFindingFormatter.formatDetail(finding));
+    findingJson.put("hint", NondeterminismFindingFormatter.formatHint(finding).oneLine());
+    findingJson.put(
         "differences", finding.differences().stream().limit(MAX_DIFFERENCES_PER_CAUSE).toList());
-    return cause;
+    return findingJson;
   }
 }

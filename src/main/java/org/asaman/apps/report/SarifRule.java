@@ -3,8 +3,8 @@ package org.asaman.apps.report;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// A SARIF rule: the title, description and help that GitHub code scanning shows for one type of
 /// finding.
@@ -30,7 +30,7 @@ record SarifRule(String id, String title, String description, String help) {
           case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild produces different bytes.";
           default ->
               "A file "
-                  + ResultAndFindingFormatter.describeFinding(
+                  + VerificationMessageFormatter.describeFinding(
                       VerificationFinding.of(findingType, ""))
                   + ".";
         });

@@ -16,7 +16,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// The hints that a report prints after the verification failures.
 ///
@@ -40,7 +40,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
     Set<String> ruleIds = new LinkedHashSet<>();
     for (WheelsWithSameFindings group : failures) {
       group.findings().forEach(finding -> ruleIds.add(finding.type().toString()));
-      group.repositoryObstacles().forEach(obstacle -> ruleIds.add(obstacle.reason().toString()));
+      group.repositoryProblems().forEach(obstacle -> ruleIds.add(obstacle.reason().toString()));
 
       if (group.findings().isEmpty() && group.repositoryResult().isEmpty()) {
         group
@@ -63,8 +63,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
     return group
         .artifact()
         .release()
-        .filter(_ ->
-            group.firstResult().hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED))
+        .filter(_ -> group.firstResult().hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED))
         .map(release ->
             List.of(
                 Hint.command(
@@ -90,7 +89,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
     Set<String> hosts = new TreeSet<>();
     for (WheelsWithSameFindings group : report.failures()) {
       String name = group.artifact().normalizedName();
-      for (GitRepositoryCheckResult.RepositoryProblem problem : group.repositoryObstacles()) {
+      for (GitRepositoryCheckResult.RepositoryProblem problem : group.repositoryProblems()) {
         switch (problem.reason()) {
           case NO_REPOSITORY, OTHER_REPOSITORY, NEW_REPOSITORY -> repositories.put(name, "URL");
           case HOST_NOT_ALLOWED ->

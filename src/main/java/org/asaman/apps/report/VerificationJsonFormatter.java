@@ -14,14 +14,14 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.QuickCheckResult;
-import org.asaman.proof.result.ResultAndFindingFormatter;
-import org.asaman.proof.result.SdistToCommitStageResult;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.SdistToCommitComparisonResult;
+import org.asaman.proof.result.VerificationCheckResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationStageResult;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
@@ -36,7 +36,7 @@ public final class VerificationJsonFormatter {
 
   public static String format(String programVersion, VerificationReport report) {
     VerificationRunResult run = report.run();
-    VerificationCoverage coverage = run.coverage();
+    VerificationScope coverage = run.coverage();
     IdentityHashMap<WheelWithPolicyDecisions, Integer> wheelIndexes = new IdentityHashMap<>();
     List<WheelEntryJson> wheelsBySeverity = new ArrayList<>();
     Map<String, String> causeDescriptions = new TreeMap<>();
@@ -71,9 +71,9 @@ public final class VerificationJsonFormatter {
             .toList());
     document.put("python", coverage.pythonVersion());
     document.put("left-out", coverage.skippedItems());
-    document.put("left-out-summary", VerificationCoverageFormatter.describeSkippedItems(coverage));
+    document.put("left-out-summary", SkippedPackagesFormatter.describeSkippedItems(coverage));
     document.put("skipped-groups", coverage.skippedGroups());
-    coverage.baseline().ifPresent(since -> document.put("since", since));
+    coverage.baseline().ifPresent(loosenedSettings -> document.put("since", loosenedSettings));
     coverage
         .wheelDirectory()
         .ifPresent(directory -> document.put("wheel-folder", directory.toString()));
@@ -87,7 +87,7 @@ public final class VerificationJsonFormatter {
       List<Integer> wheels,
       VerificationResultLabel outcome,
       String summary,
-      List<FindingPreviewLineSelector.Line> preview) {
+      List<DiffPreviewSelector.Line> preview) {
     static FailureGroupJson of(
         WheelsWithSameFindings group, Map<WheelWithPolicyDecisions, Integer> wheelIndexes) {
       return new FailureGroupJson(
@@ -96,8 +96,8 @@ public final class VerificationJsonFormatter {
           group.summary(),
           group.findings().isEmpty()
               ? List.of()
-              : FindingPreviewLineSelector.selectLines(
-                  group.findings().getFirst(), FindingPreviewLineSelector.MAX_LINES_IN_JSON));
+              : DiffPreviewSelector.selectLines(
+                  group.findings().getFirst(), DiffPreviewSelector.MAX_LINES_IN_JSON));
     }
   }
 
@@ -110,7 +110,7 @@ public final class VerificationJsonFormatter {
   record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
     static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {
-      WheelToSdistStageResult unacceptedResult = wheel.wheelDecision().remainingResult();
+      WheelToSdistComparisonResult unacceptedResult = wheel.wheelDecision().remainingResult();
       return new UnacceptedFindingsJson(
           unacceptedResult instanceof QuickCheckResult
               ? List.of()
@@ -121,25 +121,24 @@ public final class VerificationJsonFormatter {
           listFindingPaths(
               wheel
                   .repositoryDecision()
-                  .<SdistToCommitStageResult>map(VerificationPolicyDecision::remainingResult)
+                  .<SdistToCommitComparisonResult>map(VerificationPolicyDecision::remainingResult)
                   .orElse(wheel.result().commitComparison())),
           wheel
               .decisions()
               .anyMatch(decision -> !decision.violations().unacceptedViolations().isEmpty()));
     }
 
-    private static List<String> listFindingPaths(VerificationStageResult outcome) {
+    private static List<String> listFindingPaths(VerificationCheckResult outcome) {
       return outcome.findingsWithoutNotes().stream().map(VerificationFinding::path).toList();
     }
   }
 
-  record NoteJson(String member, String what, List<FindingPreviewLineSelector.Line> preview) {
+  record NoteJson(String member, String what, List<DiffPreviewSelector.Line> preview) {
     static NoteJson of(VerificationFinding note) {
       return new NoteJson(
           note.path(),
-          ResultAndFindingFormatter.describeFinding(note),
-          FindingPreviewLineSelector.selectLines(
-              note, FindingPreviewLineSelector.MAX_LINES_IN_JSON));
+          VerificationMessageFormatter.describeFinding(note),
+          DiffPreviewSelector.selectLines(note, DiffPreviewSelector.MAX_LINES_IN_JSON));
     }
   }
 
@@ -164,7 +163,7 @@ public final class VerificationJsonFormatter {
       boolean counted,
       String decision,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AllowEntryJson> exception,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StageDecisionsJson> decisions,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CheckDecisionsJson> decisions,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> inputs) {
     static WheelEntryJson of(WheelWithPolicyDecisions wheel) {
       WheelVerificationResult result = wheel.result();
@@ -186,14 +185,14 @@ public final class VerificationJsonFormatter {
               : Optional.empty(),
           wheel
               .repositoryDecision()
-              .map(source ->
-                  new StageDecisionsJson(
-                      formatDecision(wheel.wheelDecision()), formatDecision(source))),
-          result.localRebuild().inputs().map(rebuildInputs -> rebuildInputs.kind().toString()));
+              .map(repositoryDecision ->
+                  new CheckDecisionsJson(
+                      formatDecision(wheel.wheelDecision()), formatDecision(repositoryDecision))),
+          result.localRebuild().inputs().map(provenance -> provenance.lockStatus().toString()));
     }
   }
 
-  record StageDecisionsJson(String wheel, String repository) {}
+  record CheckDecisionsJson(String wheel, String repository) {}
 
   record AllowEntryJson(
       @JsonProperty("package") String subject,

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.proof.result.FindingPreviewLineSelector;
+import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Formats a verification report as Markdown, for a CI job summary or pull request comment.
@@ -32,7 +32,7 @@ public final class VerificationMarkdownFormatter {
     List<String> summary = new ArrayList<>(report.summary());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
     formatter.appendCodeBlock("text", summary);
-    List<WheelsWithSameFindings> failures = report.failuresByRelease();
+    List<WheelsWithSameFindings> failures = report.mergeFailuresByRelease();
     int shownCount = 0;
     while (shownCount < Math.min(failures.size(), MAX_WHEELS)
         && formatter.output.length() < SOFT_LIMIT_CHARS) {
@@ -72,13 +72,13 @@ public final class VerificationMarkdownFormatter {
       appendParagraph(formatCodeSpan(group.summaryWithoutHints()));
     }
     List<List<VerificationFinding>> findingGroups =
-        FindingExcerptFormatter.groupByDirectory(findings);
+        VerificationFindingFormatter.groupByDirectory(findings);
     for (List<VerificationFinding> similarFindings :
         findingGroups.subList(0, Math.min(findingGroups.size(), MAX_FILES))) {
       VerificationFinding finding = similarFindings.getFirst();
-      appendParagraph(formatCodeSpan(FindingExcerptFormatter.formatHeadline(similarFindings)));
-      List<FindingPreviewLineSelector.Line> lines =
-          FindingPreviewLineSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
+      appendParagraph(formatCodeSpan(VerificationFindingFormatter.formatHeadline(similarFindings)));
+      List<DiffPreviewSelector.Line> lines =
+          DiffPreviewSelector.selectLines(finding, MAX_PREVIEW_LINES + 1);
       boolean isDiff = lines.stream().anyMatch(line -> !line.published());
       if (isDiff) {
         // As in a pull request, `+` marks what was added to the source.
@@ -98,7 +98,7 @@ public final class VerificationMarkdownFormatter {
     if (findingGroups.size() > MAX_FILES) {
       appendParagraph(
           formatCodeSpan(
-              FindingExcerptFormatter.formatOmittedFiles(
+              VerificationFindingFormatter.formatOmittedFiles(
                   findingGroups.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
     }
     group.hints().forEach(this::appendHint);

@@ -7,15 +7,15 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingPreviewLineSelector;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.policy.ObsoleteAllowEntry;
+import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
@@ -38,14 +38,14 @@ public record VerificationReport(
     PackageSettingsFile settingsFile,
     List<WheelsWithSameFindings> failures,
     List<WheelsWithSameFindings> repositoryComparisons,
-    List<ObsoleteAllowEntry> obsoleteAllowEntries) {
+    List<ObsoleteAllowlistEntry> obsoleteAllowEntries) {
   public static VerificationReport of(VerificationRunResult run) {
     return of(run, List.of(), PackageSettingsFile.DEFAULT);
   }
 
   public static VerificationReport of(
       VerificationRunResult run,
-      List<ObsoleteAllowEntry> obsoleteAllowEntries,
+      List<ObsoleteAllowlistEntry> obsoleteAllowEntries,
       PackageSettingsFile settingsFile) {
     List<WheelsWithSameFindings> repositoryComparisons =
         WheelsWithSameFindings.groupByRepositoryResult(run.evaluatedWheels());
@@ -76,7 +76,7 @@ public record VerificationReport(
 
   /// Returns the failures for display, merged by release where possible. Omits the releases that
   /// [#formatMissingSdistSummary] already lists.
-  List<WheelsWithSameFindings> failuresByRelease() {
+  List<WheelsWithSameFindings> mergeFailuresByRelease() {
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
     return WheelsWithSameFindings.mergeByRelease(
         failures.stream()
@@ -136,7 +136,7 @@ public record VerificationReport(
         .toList();
   }
 
-  private static Message formatObsoleteEntryWarning(ObsoleteAllowEntry obsoleteEntry) {
+  private static Message formatObsoleteEntryWarning(ObsoleteAllowlistEntry obsoleteEntry) {
     String reason =
         switch (obsoleteEntry.reason()) {
           case OTHER_RESULT -> "the wheel has a different result now";
@@ -159,7 +159,7 @@ public record VerificationReport(
         .map(wheels ->
             of(
                 new VerificationRunResult(
-                    wheels.stream().distinct().toList(), VerificationCoverage.NONE)))
+                    wheels.stream().distinct().toList(), VerificationScope.NONE)))
         .toList();
   }
 
@@ -171,7 +171,7 @@ public record VerificationReport(
       List<String> lines,
       List<VerificationFinding> findings) {}
 
-  List<ComparisonDetail> details() {
+  List<ComparisonDetail> describeComparisons() {
     return Stream.concat(
             run.evaluatedWheels().stream()
                 .map(this::describeWheelComparison)
@@ -190,12 +190,12 @@ public record VerificationReport(
         .filter(publisher -> !publisher.name().isEmpty())
         .ifPresent(publisher ->
             lines.add("published by " + publisher + ", as the index says (not verified)"));
-    wheel.votes().map(TrustedBuilderVotes::toString).ifPresent(lines::add);
+    wheel.builderResults().map(TrustedBuilderResults::toString).ifPresent(lines::add);
     lines.addAll(wheel.wheelComparison().remarks());
     for (VerificationFinding note : wheel.notes()) {
-      lines.add("note: " + FindingExcerptFormatter.formatHeadline(note));
-      FindingExcerptFormatter.formatPreview(
-              note, DiffSideLabels.forWheel(wheel), FindingPreviewLineSelector.MAX_LINES_IN_JSON)
+      lines.add("note: " + VerificationFindingFormatter.formatHeadline(note));
+      VerificationFindingFormatter.formatPreview(
+              note, DiffSideLabels.forWheel(wheel), DiffPreviewSelector.MAX_LINES_IN_JSON)
           .forEach(previewLine -> lines.add("  " + previewLine));
     }
     String title =
@@ -212,20 +212,19 @@ public record VerificationReport(
         entry.wheelDecision().remainingResult().findingsWithoutNotes());
   }
 
-  private static ComparisonDetail describeRepositoryComparison(WheelsWithSameFindings release) {
-    GitRepositoryCheckResult outcome = release.firstResult().repositoryCheck().orElseThrow();
-    List<String> lines = new ArrayList<>(release.formatRepositoryAndCommit().stream().toList());
-    outcome.problems().forEach(obstacle -> lines.add(obstacle.describe()));
+  private static ComparisonDetail describeRepositoryComparison(WheelsWithSameFindings group) {
+    GitRepositoryCheckResult outcome = group.firstResult().repositoryCheck().orElseThrow();
+    List<String> lines = new ArrayList<>(group.formatRepositoryAndCommit().stream().toList());
+    outcome.problems().forEach(problem -> lines.add(problem.describe()));
     outcome.remarks().forEach(remark -> lines.add("note: " + remark));
     List<VerificationFinding> findings =
         outcome
-            .withoutAccepted(
-                release.decision().violations().acceptedFindings()::contains, _ -> false)
+            .withoutAccepted(group.decision().violations().acceptedFindings()::contains, _ -> false)
             .blockingFindings();
     return new ComparisonDetail(
-        release.subject() + ": " + outcome.label(),
-        release.formatFileNames(),
-        release.diffLabels().withReference("commit"),
+        group.subject() + ": " + outcome.label(),
+        group.formatFileNames(),
+        group.diffLabels().withReference("commit"),
         lines,
         findings);
   }
@@ -234,7 +233,7 @@ public record VerificationReport(
     return run.passes();
   }
 
-  VerificationCoverage coverage() {
+  VerificationScope coverage() {
     return run.coverage();
   }
 }

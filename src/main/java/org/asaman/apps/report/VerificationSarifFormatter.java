@@ -64,7 +64,8 @@ public final class VerificationSarifFormatter {
     report
         .coverage()
         .baseline()
-        .ifPresent(since -> since.settings().forEach(formatter::addLoosenedSettingAlert));
+        .ifPresent(loosenedSettings ->
+            loosenedSettings.settings().forEach(formatter::addLoosenedSettingAlert));
     ObjectNode sarifLog =
         JsonMapper.shared()
             .createObjectNode()
@@ -146,14 +147,14 @@ public final class VerificationSarifFormatter {
 
   private void addFailureAlerts(WheelsWithSameFindings group) {
     List<VerificationFinding> findings = group.findings();
-    List<GitRepositoryCheckResult.RepositoryProblem> obstacles = group.repositoryObstacles();
-    obstacles.forEach(obstacle ->
+    List<GitRepositoryCheckResult.RepositoryProblem> problems = group.repositoryProblems();
+    problems.forEach(problem ->
         addAlert(
             group,
-            SarifRule.forRepositoryFailure(obstacle.reason()),
-            AlertContent.forGeneralFailure(obstacle.detail(), obstacle.describe())));
+            SarifRule.forRepositoryFailure(problem.reason()),
+            AlertContent.forGeneralFailure(problem.detail(), problem.describe())));
     boolean isUnconfirmed = group.isUnconfirmed();
-    if ((findings.isEmpty() && obstacles.isEmpty()) || isUnconfirmed) {
+    if ((findings.isEmpty() && problems.isEmpty()) || isUnconfirmed) {
       addAlert(
           group,
           isUnconfirmed ? SarifRule.UNCONFIRMED : SarifRule.forResultLabel(group.resultLabel()),
@@ -197,16 +198,16 @@ public final class VerificationSarifFormatter {
               .map(FindingHeadlineDetail::text)
               .orElse(""),
           finding.executionRisk(),
-          FindingExcerptFormatter.formatHeadline(finding),
-          FindingExcerptFormatter.formatPreview(finding, labels, MAX_PREVIEW_LINES));
+          VerificationFindingFormatter.formatHeadline(finding),
+          VerificationFindingFormatter.formatPreview(finding, labels, MAX_PREVIEW_LINES));
     }
 
     static AlertContent forOmittedFindings(List<VerificationFinding> omittedFindings) {
       return new AlertContent(
           "",
           "",
-          FindingExcerptFormatter.highestRisk(omittedFindings),
-          FindingExcerptFormatter.formatOmittedFiles(omittedFindings),
+          VerificationFindingFormatter.findHighestRisk(omittedFindings),
+          VerificationFindingFormatter.formatOmittedFiles(omittedFindings),
           List.of());
     }
 

@@ -32,8 +32,8 @@ import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
-import org.asaman.proof.result.TrustedBuilderVotes;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelPublisherIdentity;
@@ -41,8 +41,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 import org.asaman.proof.result.recipe.RebuildRecipe;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
 
 /// Formats the summary at the top of a verification report, such as how many wheels match and what
 /// was not checked.
@@ -88,7 +88,7 @@ record VerificationSummaryFormatter(
     List<WheelVerificationResult> unprovenWheels =
         passingResults().filter(VerificationSummaryFormatter::hasUnprovenMachineCode).toList();
     addTotals();
-    lines.addAll(RebuildInputsFormatter.formatLines(run.results()));
+    lines.addAll(LocalWheelProvenanceFormatter.formatLines(run.results()));
     addWheelCountLine(
         unprovenWheels.size(),
         "the machine code of %s is not proven to match the source",
@@ -106,7 +106,10 @@ record VerificationSummaryFormatter(
             .filter(wheel ->
                 run.coverage().isQuickCheck()
                     && wheel.wheelComparison() instanceof RebuildCheckResult
-                    && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true)));
+                    && wheel
+                        .builderResults()
+                        .map(TrustedBuilderResults::includesLocalRebuild)
+                        .orElse(true)));
     addReleaseList(
         "rebuilt with the conda-forge packages that its source locks (`-v` lists them): ",
         allResults()
@@ -164,7 +167,7 @@ record VerificationSummaryFormatter(
                     && quickCheck.hasMachineCode())
             .toList();
     Predicate<WheelVerificationResult> isOnlyBinary =
-        wheel -> wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED);
+        wheel -> wheel.hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED);
     addReleaseList(
         "machine code and bundled libraries are not proven, only checked by hash: ",
         uncheckedWheels.stream().filter(isOnlyBinary));
@@ -231,9 +234,7 @@ record VerificationSummaryFormatter(
         run.evaluatedWheels().stream()
             .collect(
                 Collectors.partitioningBy(entry ->
-                    entry
-                        .result()
-                        .hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)));
+                    entry.result().hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED)));
     entriesByIsPublished.forEach((isPublished, entries) -> {
       VerificationRunResult partialRun = new VerificationRunResult(entries, run.coverage());
       VerificationSummaryFormatter formatter =
@@ -260,7 +261,7 @@ record VerificationSummaryFormatter(
         ? "nothing to verify: the project has no dependencies"
         : run.coverage()
             .baseline()
-            .map(since -> "no new wheel since " + since.reference())
+            .map(baseline -> "no new wheel since " + baseline.reference())
             .orElse("no wheel was verified");
   }
 
@@ -445,17 +446,19 @@ record VerificationSummaryFormatter(
     Map<String, String> releasesByDisagreement = new TreeMap<>();
     for (var wheel :
         resultsWithStatus(PolicyDecisionStatus.PASSES)
-            .filter(result -> result.votes().isPresent())
+            .filter(result -> result.builderResults().isPresent())
             .toList()) {
-      TrustedBuilderVotes votes = wheel.votes().orElseThrow();
-      if (!votes.includesLocalRebuild()) {
+      TrustedBuilderResults builderResults = wheel.builderResults().orElseThrow();
+      if (!builderResults.includesLocalRebuild()) {
         attestedOnlyCount++;
-        votes.confirmingVotes().forEach(vote -> agreeingBuilders.add(vote.builder()));
+        builderResults
+            .confirmingResults()
+            .forEach(builderResult -> agreeingBuilders.add(builderResult.builder()));
       }
       for (boolean refused : List.of(true, false)) {
         String prefix = refused ? "not counted: " : "outvoted: ";
-        votes
-            .groupDissentersByReason(vote -> vote.refused() == refused)
+        builderResults
+            .groupDissentersByReason(builderResult -> builderResult.refused() == refused)
             .forEach((description, builderNames) ->
                 releasesByDisagreement.merge(
                     prefix + builderNames + " (" + description + ")",
@@ -480,8 +483,7 @@ record VerificationSummaryFormatter(
 
   private void addCoverage() {
     String skippedItems =
-        String.join(
-            ", ", VerificationCoverageFormatter.describeSkippedItems(run.coverage()).values());
+        String.join(", ", SkippedPackagesFormatter.describeSkippedItems(run.coverage()).values());
     String suffix = skippedItems.isEmpty() ? "" : "; skipped: " + skippedItems;
     run.coverage().pythonVersion().ifPresent(python -> lines.add("for Python " + python + suffix));
     for (LoosenedVerificationSetting change :
@@ -493,9 +495,8 @@ record VerificationSummaryFormatter(
   private void addUncountedReleases() {
     Set<String> noBinaryPackages =
         run.coverage().skippedItems().stream()
-            .filter(
-                skippedItem -> skippedItem.reason() == VerificationCoverage.SkipReason.NO_BINARY)
-            .map(VerificationCoverage.SkippedItem::normalizedName)
+            .filter(skippedItem -> skippedItem.reason() == VerificationScope.SkipReason.NO_BINARY)
+            .map(VerificationScope.SkippedItem::normalizedName)
             .collect(Collectors.toSet());
     Predicate<WheelVerificationResult> isBuiltByInstaller =
         wheel -> noBinaryPackages.contains(wheel.artifact().name());
@@ -535,7 +536,7 @@ record VerificationSummaryFormatter(
     Set<String> headlines = new LinkedHashSet<>();
     releaseWheels.forEach(wheel ->
         wheel.publication().newCapabilities().stream()
-            .map(FindingExcerptFormatter::formatHeadline)
+            .map(VerificationFindingFormatter::formatHeadline)
             .forEach(headlines::add));
     if (!headlines.isEmpty()) {
       lines.add(

@@ -15,20 +15,20 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
+import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingPreviewLineSelector;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.QuickCheckResult;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
-import org.asaman.proof.result.policy.ViolationsByAcceptance;
+import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// A group of wheels from one release that have the same verification result and findings. Reports
@@ -87,9 +87,9 @@ public record WheelsWithSameFindings(
                 groups.stream().flatMap(group -> group.findings.stream()),
                 finding ->
                     List.of(
-                        FindingExcerptFormatter.formatHeadline(finding),
-                        FindingPreviewLineSelector.selectLines(
-                            finding, FindingPreviewLineSelector.MAX_LINES_IN_JSON)))
+                        VerificationFindingFormatter.formatHeadline(finding),
+                        DiffPreviewSelector.selectLines(
+                            finding, DiffPreviewSelector.MAX_LINES_IN_JSON)))
             .map(List::getFirst)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
@@ -127,13 +127,15 @@ public record WheelsWithSameFindings(
               problems.isEmpty() && !findings.isEmpty(),
               findings);
         })
-        .sorted(Comparator.comparing(group -> FindingExcerptFormatter.highestRisk(group.findings)))
+        .sorted(
+            Comparator.comparing(
+                group -> VerificationFindingFormatter.findHighestRisk(group.findings)))
         .toList();
   }
 
   private static WheelsWithSameFindings of(List<WheelWithPolicyDecisions> groupWheels) {
     WheelVerificationResult wheel = groupWheels.getFirst().result();
-    VerificationPolicyDecision<WheelToSdistStageResult> decision =
+    VerificationPolicyDecision<WheelToSdistComparisonResult> decision =
         groupWheels.getFirst().wheelDecision();
     List<VerificationFinding> findings =
         new ArrayList<>(decision.remainingResult().findingsWithoutNotes());
@@ -144,7 +146,7 @@ public record WheelsWithSameFindings(
         wheel.matchLevel() == WheelMatchLevel.DIFFERS
             && finding.category().matchLevel() == WheelMatchLevel.REPACKED);
     findings.sort(VerificationFinding.WORST_FIRST);
-    ViolationsByAcceptance violations = decision.violations();
+    WheelPolicyViolations violations = decision.violations();
     // The wheel's own summary could name a finding that the user has accepted.
     boolean needsNewSummary =
         !violations.acceptedViolations().isEmpty()
@@ -153,7 +155,7 @@ public record WheelsWithSameFindings(
                 .anyMatch(
                     Set.of(FindingType.CHANGED_SINCE_ACCEPTED, FindingType.NEW_IN_UPDATE)
                         ::contains);
-    WheelToSdistStageResult comparison = wheel.wheelComparison();
+    WheelToSdistComparisonResult comparison = wheel.wheelComparison();
     boolean namesFirstFile =
         needsNewSummary
             && !violations.unacceptedViolations().isEmpty()
@@ -184,7 +186,7 @@ public record WheelsWithSameFindings(
 
   /// Returns true if `finding` is the main reason why the comparison failed.
   private static boolean isDescribedBy(
-      WheelToSdistStageResult comparison, VerificationFinding finding) {
+      WheelToSdistComparisonResult comparison, VerificationFinding finding) {
     return comparison.explanation().isEmpty()
         && (comparison instanceof QuickCheckResult
             || comparison.matchLevel() == WheelMatchLevel.DIFFERS)
@@ -194,8 +196,8 @@ public record WheelsWithSameFindings(
 
   private static Message summarizeFindings(List<VerificationFinding> findings, long fileCount) {
     return Message.of(
-        FindingExcerptFormatter.formatHeadline(findings.getFirst())
-            + ResultAndFindingFormatter.formatMoreFilesSuffix(fileCount - 1));
+        VerificationFindingFormatter.formatHeadline(findings.getFirst())
+            + VerificationMessageFormatter.formatMoreFilesSuffix(fileCount - 1));
   }
 
   private static Message addSdistAndVoteDetails(WheelVerificationResult wheel, Message message) {
@@ -205,10 +207,10 @@ public record WheelsWithSameFindings(
         .lastVersionWithSdist()
         .ifPresent(version -> details.add("version " + version + " had one"));
     wheel
-        .votes()
+        .builderResults()
         .filter(votes ->
             !votes.reachesQuorum()
-                && (!votes.confirmingVotes().isEmpty() || !votes.includesLocalRebuild()))
+                && (!votes.confirmingResults().isEmpty() || !votes.includesLocalRebuild()))
         .ifPresent(votes -> details.add(votes.toString()));
     return message.summary().isEmpty()
         ? message.withSummary(String.join("; ", details))
@@ -219,17 +221,17 @@ public record WheelsWithSameFindings(
   String summary() {
     return repositoryResult()
         .map(GitRepositoryCheckResult::summary)
-        .orElseGet(() -> ResultAndFindingFormatter.toSummary(message));
+        .orElseGet(() -> VerificationMessageFormatter.toSummary(message));
   }
 
   String summaryWithoutHints() {
-    return ResultAndFindingFormatter.toSummary(message.withoutHints());
+    return VerificationMessageFormatter.toSummary(message.withoutHints());
   }
 
   /// Returns the advice for this failure. [VerificationFailureHints] has the advice for all.
   List<Hint> hints() {
     return message.hints().isEmpty() && !canBeAccepted()
-        ? MustFixFailureHints.findRequiredFix(this).map(Message::hints).orElse(List.of())
+        ? UnwaivableFailureHints.findRequiredFix(this).map(Message::hints).orElse(List.of())
         : message.hints();
   }
 
@@ -322,7 +324,7 @@ public record WheelsWithSameFindings(
   /// Returns true if the summary has information that the list of findings lacks, so a report must
   /// print both.
   boolean needsSummary() {
-    return !summaryNamesFirstFile() || firstResult().votes().isPresent();
+    return !summaryNamesFirstFile() || firstResult().builderResults().isPresent();
   }
 
   /// Returns the result of the comparison with the git repository, without accepted findings.
@@ -333,7 +335,7 @@ public record WheelsWithSameFindings(
         : Optional.empty();
   }
 
-  List<GitRepositoryCheckResult.RepositoryProblem> repositoryObstacles() {
+  List<GitRepositoryCheckResult.RepositoryProblem> repositoryProblems() {
     return repositoryResult().map(GitRepositoryCheckResult::problems).orElse(List.of());
   }
 

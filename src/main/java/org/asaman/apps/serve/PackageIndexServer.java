@@ -138,7 +138,7 @@ public final class PackageIndexServer implements AutoCloseable {
             log);
     RestApiHandler api = new RestApiHandler(database, catalog);
     HttpRouting.Builder routing = HttpRouting.builder();
-    routing.addFilter(PackageIndexServer::closeConnectionIfNeeded).addFilter(log::request);
+    routing.addFilter(PackageIndexServer::closeConnectionIfNeeded).addFilter(log::logRequest);
     if (isLoopbackHost(listenOptions.host())) {
       routing.addFilter(PackageIndexServer::requireLoopbackHostHeader);
     }

@@ -59,13 +59,13 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
         .post(
             "/api/wheels/{sha256}/again",
             requireToken(
-                createWheelUpdateHandler(
+                createWheelActionHandler(
                     database::requeueIfFinished,
                     "no finished or cancelled wheel has this SHA-256")))
         .delete(
             "/api/queue/{sha256}",
             requireToken(
-                createWheelUpdateHandler(
+                createWheelActionHandler(
                     database::cancel, "no queued or running wheel has this SHA-256")))
         .any(
             "/api/*",
@@ -163,11 +163,11 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
   /// Creates a handler that updates the wheel named in the URL, and responds with 204 on success or
   /// 404 otherwise.
   ///
-  /// @param updateWheel takes the wheel's SHA-256, and returns true if the wheel was updated
-  private static Handler createWheelUpdateHandler(
-      Predicate<String> updateWheel, String notFoundMessage) {
+  /// @param wheelAction takes the wheel's SHA-256, and returns true if the wheel was updated
+  private static Handler createWheelActionHandler(
+      Predicate<String> wheelAction, String notFoundMessage) {
     return (request, response) -> {
-      if (updateWheel.test(request.path().pathParameters().get("sha256"))) {
+      if (wheelAction.test(request.path().pathParameters().get("sha256"))) {
         response.status(Status.NO_CONTENT_204).send();
       } else {
         sendError(response, Status.NOT_FOUND_404, notFoundMessage);

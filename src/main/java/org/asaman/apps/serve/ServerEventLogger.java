@@ -30,7 +30,7 @@ record ServerEventLogger(
 
   /// Passes a request down the filter chain, then logs the request with its response status and
   /// duration.
-  void request(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+  void logRequest(FilterChain chain, RoutingRequest request, RoutingResponse response) {
     long startNanos = System.nanoTime();
     try {
       chain.proceed();
@@ -54,7 +54,7 @@ record ServerEventLogger(
     logSink.accept(createEvent("unproven").put("file", filename).put("why", reason).toString());
   }
 
-  void result(WheelVerificationRow wheel, String result, String summary) {
+  void logResult(WheelVerificationRow wheel, String result, String summary) {
     logSink.accept(
         createEvent("result")
             .put("file", wheel.filename())

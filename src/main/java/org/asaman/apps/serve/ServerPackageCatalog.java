@@ -64,7 +64,7 @@ final class ServerPackageCatalog {
       Optional<ProjectListing> listing, Instant fetchedAt, Instant statusLoadedAt) {
     /// Returns how much this entry counts toward [#MAX_CACHED_FILES]: one per file, plus one
     /// because even a "project not found" entry uses memory.
-    int cacheWeight() {
+    int computeCacheWeight() {
       return fetchedAt.equals(Instant.MIN)
           ? 0
           : 1 + listing.map(projectListing -> projectListing.project().files().size()).orElse(0);
@@ -112,7 +112,7 @@ final class ServerPackageCatalog {
       }
       return entry.cachedListing.listing();
     } finally {
-      if (entry.cachedListing.cacheWeight() == 0) {
+      if (entry.cachedListing.computeCacheWeight() == 0) {
         // The first fetch failed. The size limit does not count this entry, so it must not stay.
         cacheEntries.remove(name, entry);
       }
@@ -141,7 +141,7 @@ final class ServerPackageCatalog {
           now);
     }
     int addedWeight =
-        1 + project.map(page -> page.files().size()).orElse(0) - previous.cacheWeight();
+        1 + project.map(page -> page.files().size()).orElse(0) - previous.computeCacheWeight();
     if (cachedFileCount.addAndGet(addedWeight) > MAX_CACHED_FILES) {
       cachedFileCount.set(0);
       cacheEntries.clear();

@@ -22,8 +22,8 @@ import org.asaman.apps.report.VerificationReport;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.AttestationFolder;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.evidence.AttestationDirectory;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
@@ -105,9 +105,9 @@ record StatusPageHandler(
 
   private void sendHomePage(ServerRequest request, ServerResponse response) {
     ServerHomePageModel requestedModel =
-        buildHomePageModel(ServerBaseUrl.of(request), database.requestedWheelQueries());
+        buildHomePageModel(ServerBaseUrl.of(request), database.createRequestedWheelQueries());
     ServerHomePageModel verifiedInAdvanceModel =
-        buildHomePageModel(ServerBaseUrl.of(request), database.unrequestedWheelQueries());
+        buildHomePageModel(ServerBaseUrl.of(request), database.createUnrequestedWheelQueries());
     sendPage(
         response,
         out ->
@@ -115,7 +115,7 @@ record StatusPageHandler(
   }
 
   private ServerHomePageModel buildHomePageModel(
-      ServerBaseUrl baseUrl, ServerWheelResultQueries queries) {
+      ServerBaseUrl baseUrl, VerificationResultQueries queries) {
     List<WheelVerificationRow> flaggedWheels =
         queries.findNonMatching().stream().filter(this::shouldFlag).toList();
     return new ServerHomePageModel(
@@ -194,15 +194,16 @@ record StatusPageHandler(
                         VerificationReport.of(
                             unverifiedFinder
                                 .policy()
-                                .evaluate(List.of(result), VerificationCoverage.NONE))));
+                                .evaluate(List.of(result), VerificationScope.NONE))));
     ObjectNode siteLinks = document.putObject("site");
     siteLinks.put("project", "/project/" + result.artifact().normalizedName());
     String filename = result.artifact().filename();
     if (!filename.isEmpty()
-        && attestationFiles.exists(AttestationFolder.wheelDirectory(WheelName.parse(filename)))) {
+        && attestationFiles.exists(
+            AttestationDirectory.wheelDirectory(WheelName.parse(filename)))) {
       siteLinks.put(
           "evidence",
-          "/evidence/" + AttestationFolder.wheelDirectory(WheelName.parse(filename)) + "/");
+          "/evidence/" + AttestationDirectory.wheelDirectory(WheelName.parse(filename)) + "/");
     }
 
     Matcher logPathMatcher = BUILD_LOG_PATH_PATTERN.matcher(report.get());

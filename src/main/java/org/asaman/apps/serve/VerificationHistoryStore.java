@@ -7,7 +7,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 
 /// Archives results that passed under an older version of the verification rules, and queues their
 /// wheels to be verified again.
-record VerificationHistoryStore(SqlStatementRunner database, StoredWheelResultMapper resultMapper) {
+record VerificationHistoryStore(
+    SqlStatementRunner database, VerificationResultRowMapper resultMapper) {
   private static final String WHERE_OUTDATED_SQL =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 

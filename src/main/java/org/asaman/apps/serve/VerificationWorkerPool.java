@@ -184,7 +184,7 @@ final class VerificationWorkerPool implements AutoCloseable {
           () ->
               database.saveBuiltWheel(
                   sdist, workerId, String.valueOf(wheel.getFileName()), content));
-      log.result(sdist, WheelVerificationRow.JobState.BUILT.toString(), "");
+      log.logResult(sdist, WheelVerificationRow.JobState.BUILT.toString(), "");
     }
   }
 
@@ -211,7 +211,7 @@ final class VerificationWorkerPool implements AutoCloseable {
                 summary,
                 quickCheckFailed,
                 WheelVerificationResultJson.serialize(report)));
-    log.result(wheel, result.toString(), summary);
+    log.logResult(wheel, result.toString(), summary);
   }
 
   private void finishJob(

@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 
@@ -51,7 +51,7 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   private final SqlStatementRunner reader;
   private final SqlStatementRunner writer;
   private final boolean isPostgres;
-  private final StoredWheelResultMapper resultMapper;
+  private final VerificationResultRowMapper resultMapper;
 
   /// Wraps the connection pools of an open database.
   ///
@@ -61,7 +61,7 @@ public final class WheelVerificationDatabase implements AutoCloseable {
       HikariDataSource readPool,
       HikariDataSource writePool,
       boolean isPostgres,
-      StoredWheelResultMapper resultMapper) {
+      VerificationResultRowMapper resultMapper) {
     this.resultMapper = resultMapper;
     this.readPool = readPool;
     this.writePool = writePool;
@@ -104,7 +104,7 @@ public final class WheelVerificationDatabase implements AutoCloseable {
               readPool,
               isPostgres ? readPool : createConnectionPool(location, 1),
               isPostgres,
-              new StoredWheelResultMapper(checksMachineCode));
+              new VerificationResultRowMapper(checksMachineCode));
       if (!isPostgres) {
         // Only one server uses a SQLite file, so all stored heartbeats are left over from a
         // previous run.
@@ -226,7 +226,7 @@ where state = 'done' and report not like '%"not-proven"%'
   public void saveResult(
       WheelVerificationRow wheel,
       String workerId,
-      WheelToSdistStageResult outcome,
+      WheelToSdistComparisonResult outcome,
       String summary,
       boolean quickCheckFailed,
       String reportJson) {
@@ -493,7 +493,8 @@ where state = 'done' and report not like '%"not-proven"%'
   /// Returns the wheels with the given verification result, most recently changed first.
   public List<WheelVerificationRow> findByResult(WheelMatchLevel result, int limit) {
     return select(
-        resultMapper.resultColumnSql() + " = :result order by changed desc, filename limit :most",
+        resultMapper.buildResultColumnSql()
+            + " = :result order by changed desc, filename limit :most",
         Map.of("result", result.toString(), "most", limit));
   }
 
@@ -529,12 +530,12 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> resultMapper.readReport(row));
   }
 
-  ServerWheelResultQueries requestedWheelQueries() {
-    return new ServerWheelResultQueries(this, true);
+  VerificationResultQueries createRequestedWheelQueries() {
+    return new VerificationResultQueries(this, true);
   }
 
-  ServerWheelResultQueries unrequestedWheelQueries() {
-    return new ServerWheelResultQueries(this, false);
+  VerificationResultQueries createUnrequestedWheelQueries() {
+    return new VerificationResultQueries(this, false);
   }
 
   GitRepositoryCheckResultStore repositoryResultStore() {

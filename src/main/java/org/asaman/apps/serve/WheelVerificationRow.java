@@ -66,7 +66,10 @@ public record WheelVerificationRow(
                     ? new CheckNotRunResult(summary)
                     : new RebuildCheckResult(
                         matchLevel, summary, false, passesWithNotes, causes, List.of(), List.of())))
-        .map(wheel -> repositoryResult.map(wheel::withCommitComparison).orElse(wheel));
+        .map(verificationResult ->
+            repositoryResult
+                .map(verificationResult::withCommitComparison)
+                .orElse(verificationResult));
   }
 
   /// Returns true if verification has finished, so that a report is available.

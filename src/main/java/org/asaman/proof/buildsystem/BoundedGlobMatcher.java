@@ -5,7 +5,7 @@ import java.util.List;
 
 /// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`. Backtracking is bounded, because
 /// both the pattern and the path are untrusted.
-record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workBudget) {
+record BoundedGlobMatcher(List<String> segments, ProjectFileReader workBudget) {
   static boolean containsWildcard(String text) {
     return text.chars()
         .anyMatch(character -> character == '*' || character == '?' || character == '[');
@@ -45,7 +45,7 @@ record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workB
   }
 
   /// Matches text like Python's `fnmatch`, where `*` also matches a slash.
-  static boolean fnmatch(String pattern, String text, TrackingProjectFileReader workBudget) {
+  static boolean fnmatch(String pattern, String text, ProjectFileReader workBudget) {
     int patternIndex = 0;
     int indexAfterStar = -1;
     int retryTextIndex = 0;
@@ -77,7 +77,7 @@ record BoundedGlobMatcher(List<String> segments, TrackingProjectFileReader workB
   /// Matches one character against the pattern element at `patternIndex`. Returns the index of the
   /// next element, or -1 if the character does not match.
   private static int matchCharacter(
-      String pattern, int patternIndex, char character, TrackingProjectFileReader workBudget) {
+      String pattern, int patternIndex, char character, ProjectFileReader workBudget) {
     char patternChar = pattern.charAt(patternIndex);
     if (patternChar == '\\' && patternIndex + 1 < pattern.length()) {
       return pattern.charAt(patternIndex + 1) == character ? patternIndex + 2 : -1;

@@ -14,7 +14,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// @param backendModule the top-level module of `build-backend`, such as `hatchling`
 /// @param predictedContents the predicted wheel contents, which the simulator fills in
 record BuildSimulationContext(
-    TrackingProjectFileReader projectFiles,
+    ProjectFileReader projectFiles,
     TomlTableReader pyproject,
     String backendModule,
     Set<String> buildRequirementNames,
@@ -31,7 +31,7 @@ record BuildSimulationContext(
 
   BuildSimulationContext withFiles(FileTree files) {
     return new BuildSimulationContext(
-        new TrackingProjectFileReader(files, projectFiles.release),
+        new ProjectFileReader(files, projectFiles.release),
         pyproject,
         backendModule,
         buildRequirementNames,

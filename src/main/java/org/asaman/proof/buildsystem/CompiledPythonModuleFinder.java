@@ -18,10 +18,10 @@ final class CompiledPythonModuleFinder {
           if (entry.sourcePath().endsWith(".py")
               && (context.projectFiles().hasFile(stem + ".pyx")
                   || context.projectFiles().hasFile(stem + ".pxd")
-                  || (context.predictedContents().compileTargets.hasDynamicTargets
+                  || (context.predictedContents().nativeBinaries.mayHaveUnknownBinaries
                       && context.projectFiles().hasFile(stem + ".c")))) {
             ArchiveMemberPaths.toModulePath(wheelPath)
-                .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add);
+                .ifPresent(context.predictedContents().nativeBinaries.compiledPythonModules::add);
           }
         });
   }
@@ -33,17 +33,17 @@ final class CompiledPythonModuleFinder {
         && context.buildRequirementNames().stream()
             .anyMatch(requirementName -> requirementName.startsWith("mypy"))) {
       markAllAsMypycCompiled(context);
-    } else if (context.predictedContents().compileTargets.hasDynamicTargets) {
+    } else if (context.predictedContents().nativeBinaries.mayHaveUnknownBinaries) {
       markCythonModules(context);
     }
   }
 
   static void markAllAsMypycCompiled(BuildSimulationContext context) {
-    context.predictedContents().compileTargets.usesMypyc = true;
+    context.predictedContents().nativeBinaries.usesMypyc = true;
     context.predictedContents().files().keySet().stream()
         .filter(path -> path.endsWith(".py"))
         .forEach(path ->
             ArchiveMemberPaths.toModulePath(path)
-                .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add));
+                .ifPresent(context.predictedContents().nativeBinaries.compiledPythonModules::add));
   }
 }

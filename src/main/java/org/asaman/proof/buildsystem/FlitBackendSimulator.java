@@ -15,7 +15,7 @@ import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 final class FlitBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     TomlTableReader flitSettings = context.pyproject().tableAt("tool.flit");
     TomlTableReader legacyMetadata = flitSettings.tableAt("metadata");
     String defaultModuleName =

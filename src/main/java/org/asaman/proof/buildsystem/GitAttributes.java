@@ -24,12 +24,12 @@ public final class GitAttributes {
   private record AttributeRule(
       BoundedGlobMatcher glob, boolean directoriesOnly, List<String> attributes) {}
 
-  private final TrackingProjectFileReader projectFiles;
+  private final ProjectFileReader projectFiles;
   private final Map<String, List<AttributeRule>> rulesByDirectory = new HashMap<>();
   private final Map<String, List<String>> macros =
       new HashMap<>(Map.of("binary", List.of("-text")));
 
-  GitAttributes(TrackingProjectFileReader projectFiles) {
+  GitAttributes(ProjectFileReader projectFiles) {
     this.projectFiles = projectFiles;
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 record GitignorePatterns(List<IgnoreRule> rules) {
   record IgnoreRule(BoundedGlobMatcher glob, boolean isNegated, boolean directoriesOnly) {}
 
-  static GitignorePatterns parse(Stream<String> patterns, TrackingProjectFileReader projectFiles) {
+  static GitignorePatterns parse(Stream<String> patterns, ProjectFileReader projectFiles) {
     return new GitignorePatterns(
         patterns
             .map(String::stripTrailing)

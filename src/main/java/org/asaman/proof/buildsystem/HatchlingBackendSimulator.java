@@ -69,7 +69,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
     for (TomlTableReader buildHooks :
         List.of(buildSettings.tableAt("hooks"), buildSettings.tableAt("targets.wheel.hooks"))) {
-      buildHooks.keys().forEach(name -> hook(context, name, buildHooks.table(name)));
+      buildHooks.keys().forEach(name -> simulateBuildHook(context, name, buildHooks.table(name)));
     }
     predictedContents.versionFiles.stream()
         .filter(context.projectFiles()::hasFile)
@@ -82,7 +82,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         .forEach(path -> predictedContents.versionFiles.add(wheelSelector.toArchivePath(path)));
     if (predictedContents.isIncomplete()) {
       if (predictedContents.files().isEmpty()) {
-        ConventionalPackageLayout.addDiscoveredPackages(context);
+        DefaultLayoutPackageFinder.addDiscoveredPackages(context);
       }
       predictedContents.addOptionalPackageFiles(
           context.projectFiles(), path -> !wheelSelector.isExplicitlyExcluded(path));
@@ -139,7 +139,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     return (hatchToml.has(name) ? hatchToml : pyproject.tableAt("tool.hatch")).tableAt(name);
   }
 
-  private static void hook(BuildSimulationContext context, String name, TomlTableReader hook) {
+  private static void simulateBuildHook(
+      BuildSimulationContext context, String name, TomlTableReader hook) {
     PredictedWheelContents predictedContents = context.predictedContents();
     if (METADATA_ONLY_HOOKS.contains(name)) {
       hook.optionalString(name.equals("version") ? "path" : "version-file")
@@ -154,7 +155,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     predictedContents.markIncomplete();
     context.buildScripts().addPlugin(name);
     if (name.equals("mypyc")) {
-      predictedContents.compileTargets.usesMypyc = true;
+      predictedContents.nativeBinaries.usesMypyc = true;
       GitignorePatterns includePatterns =
           GitignorePatterns.parse(hook.strings("include").stream(), context.projectFiles());
       GitignorePatterns excludePatterns =
@@ -167,13 +168,13 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
                       (includePatterns.rules().isEmpty()
                               || includePatterns.matches(entry.sourcePath()))
                           && !excludePatterns.matches(entry.sourcePath()))
-                  .ifPresent(predictedContents.compileTargets.compiledPythonModules::add));
+                  .ifPresent(predictedContents.nativeBinaries.compiledPythonModules::add));
       return;
     }
     if (name.equals("custom")) {
       context.buildScripts().addEntryScript(hook.optionalString("path").orElse("hatch_build.py"));
     }
-    predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
+    predictedContents.nativeBinaries.inferFromNativeSources(context.projectFiles());
   }
 
   /// Reads the requirements from the files configured for the hatch-requirements-txt plugin.

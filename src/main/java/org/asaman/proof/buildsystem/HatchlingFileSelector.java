@@ -22,7 +22,7 @@ final class HatchlingFileSelector {
       Pattern.compile(
           "(^|/)((__pycache__|\\.(venv|git|hg|hatch|tox|nox|ruff_cache|pytest_cache|mypy_cache|pixi))/|\\.(DS_Store|git)$)");
 
-  private final TrackingProjectFileReader projectFiles;
+  private final ProjectFileReader projectFiles;
   private final TomlTableReader globalSettings;
   private final TomlTableReader targetSettings;
   private final List<String> packages;

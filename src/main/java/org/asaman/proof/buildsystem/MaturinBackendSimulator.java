@@ -18,7 +18,7 @@ import org.asaman.proof.compare.filetree.CommitFileTree;
 final class MaturinBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     TomlTableReader settings = context.pyproject().tableAt("tool.maturin");
     List<String> packages = new ArrayList<>(settings.strings("python-packages"));
@@ -70,7 +70,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         moduleName.contains(".")
             ? moduleName.replace('.', '/')
             : topLevelPackage + "/" + topLevelPackage;
-    predictedContents.compileTargets.extensionModules.add(extensionPath);
+    predictedContents.nativeBinaries.extensionModules.add(extensionPath);
     predictedContents.addPackageDirectory(
         ArchiveMemberPaths.parentDirectory(extensionPath),
         ArchiveMemberPaths.join(
@@ -109,7 +109,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addPythonPackages(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       PredictedWheelContents predictedContents,
       String pythonSourceRoot,
       List<String> packages) {
@@ -125,7 +125,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
             isIgnored(projectFiles, path, ".gitignore", ignoreFileCache)
                 || path.matches(".*\\.(so|pyd|pyc|dll|dylib)");
         predictedContents.addFile(
-            TrackingProjectFileReader.relativize(pythonSourceRoot, path),
+            ProjectFileReader.relativize(pythonSourceRoot, path),
             path,
             mayBeOmitted
                 ? PredictedWheelContents.ExpectedPresence.OPTIONAL
@@ -135,7 +135,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addIncludedFiles(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       PredictedWheelContents predictedContents,
       String pythonSourceRoot,
       TomlTableReader settings) {
@@ -148,7 +148,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         .forEach(path -> {
           // Only newer maturin versions strip the `python-source` prefix from an included file, so
           // allow both paths.
-          String relativePath = TrackingProjectFileReader.relativize(pythonSourceRoot, path);
+          String relativePath = ProjectFileReader.relativize(pythonSourceRoot, path);
           // Some maturin versions omit top-level files and files outside `python-source`, so such
           // files are optional.
           predictedContents.addFile(
@@ -165,7 +165,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   /// Rust project.
   private static void addGeneratedPackage(
       BuildSimulationContext context, String extensionPath, String manifestPath) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     String name = ArchiveMemberPaths.fileName(extensionPath);
     predictedContents.generatedTextByPath.put(
@@ -183,7 +183,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addExecutables(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       PredictedWheelContents predictedContents,
       TomlTableReader cargoManifest,
       String crateDirectory) {
@@ -192,16 +192,16 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         .forEach(binTarget ->
             binTarget
                 .optionalString("name")
-                .ifPresent(predictedContents.compileTargets.executables::add));
+                .ifPresent(predictedContents.nativeBinaries.executables::add));
     cargoManifest
         .tableAt("package")
         .optionalString("name")
         .filter(_ -> projectFiles.hasFile(crateDirectory + "src/main.rs"))
-        .ifPresent(predictedContents.compileTargets.executables::add);
+        .ifPresent(predictedContents.nativeBinaries.executables::add);
     projectFiles
         .listChildren(crateDirectory + "src/bin")
         .forEach(path ->
-            predictedContents.compileTargets.executables.add(
+            predictedContents.nativeBinaries.executables.add(
                 ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
   }
 
@@ -214,12 +214,12 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         .filter(bindings -> bindings.matches("cffi|uniffi"))
         .isPresent()) {
       predictedContents.markIncomplete();
-      predictedContents.compileTargets.hasDynamicTargets = true;
+      predictedContents.nativeBinaries.mayHaveUnknownBinaries = true;
     }
   }
 
   private static boolean isIgnored(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       String path,
       String ignoreFileName,
       Map<String, GitignorePatterns> ignoreFileCache) {

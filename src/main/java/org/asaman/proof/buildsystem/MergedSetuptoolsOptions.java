@@ -22,7 +22,7 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 final class MergedSetuptoolsOptions {
   final IniFile setupCfg;
   final Optional<PythonAstNode> setupPyAst;
-  private final TrackingProjectFileReader projectFiles;
+  private final ProjectFileReader projectFiles;
   private final DictValue setupArguments;
   private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
   private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
@@ -31,7 +31,7 @@ final class MergedSetuptoolsOptions {
   /// package name to directory.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
-  MergedSetuptoolsOptions(TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
+  MergedSetuptoolsOptions(ProjectFileReader projectFiles, TomlTableReader pyproject) {
     this.projectFiles = projectFiles;
     setupCfg = IniFile.parse(projectFiles.readText("setup.cfg")).orElse(IniFile.EMPTY);
     setupPyAst = PythonParser.parse(projectFiles.readText("setup.py"));
@@ -61,7 +61,9 @@ final class MergedSetuptoolsOptions {
         name,
         setupArguments.get(name).alternatives().stream()
             .map(value ->
-                !fallback.isNoneOrAbsent() && !value.truthiness().orElse(true) ? fallback : value)
+                !fallback.isNoneOrAbsent() && !value.evaluateAsBoolean().orElse(true)
+                    ? fallback
+                    : value)
             .reduce(SetupPyExpressionValue::either)
             .orElseThrow());
   }
@@ -105,7 +107,7 @@ final class MergedSetuptoolsOptions {
             "setup_requires")
         .forEach(name ->
             readSetupCfgOption(
-                name, text -> SetupPyExpressionValue.stringList(splitListValue(text, ","))));
+                name, text -> SetupPyExpressionValue.ofStrings(splitListValue(text, ","))));
     readSetupCfgOption("install_requires", this::parseRequirementsOption);
     readSetupCfgOption(
         "entry_points",
@@ -175,7 +177,7 @@ final class MergedSetuptoolsOptions {
         ? readAndJoinFiles(splitListValue(text.substring(5), ","))
         : text.contains("\n")
             ? new StringValue(text)
-            : SetupPyExpressionValue.stringList(splitListValue(text, ";"));
+            : SetupPyExpressionValue.ofStrings(splitListValue(text, ";"));
   }
 
   private SetupPyExpressionValue readAndJoinFiles(List<String> files) {
@@ -191,7 +193,7 @@ final class MergedSetuptoolsOptions {
   }
 
   private SetupPyExpressionValue toListValue(String option, List<String> items) {
-    return SetupPyExpressionValue.stringList(
+    return SetupPyExpressionValue.ofStrings(
         option.equals("data_files")
             ? items.stream().flatMap(item -> projectFiles.globFiles(item, false).stream()).toList()
             : items);
@@ -207,7 +209,7 @@ final class MergedSetuptoolsOptions {
             "namespace_packages")
         .forEach((key, name) -> {
           if (settings.has(key)) {
-            pyprojectOptions.put(name, SetupPyExpressionValue.stringList(settings.strings(key)));
+            pyprojectOptions.put(name, SetupPyExpressionValue.ofStrings(settings.strings(key)));
           }
         });
     for (String key :
@@ -243,7 +245,7 @@ final class MergedSetuptoolsOptions {
               findSettings.strings("exclude")));
     } else if (settings.has("packages")) {
       pyprojectOptions.put(
-          "packages", SetupPyExpressionValue.stringList(settings.strings("packages")));
+          "packages", SetupPyExpressionValue.ofStrings(settings.strings("packages")));
     }
     TomlTableReader dynamicSettings = settings.tableAt("dynamic");
     Map.of("dependencies", "install_requires", "entry-points", "entry_points")

@@ -37,7 +37,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     PredictedWheelContents predictedContents = context.predictedContents();
     predictedContents.markIncomplete();
     context.buildScripts().addEntryScript(BUILD_FILE_NAME);
-    ConventionalPackageLayout.addDiscoveredPackages(context);
+    DefaultLayoutPackageFinder.addDiscoveredPackages(context);
     Map<String, PredictedWheelContents.PredictedFile> conventionalFiles =
         new TreeMap<>(predictedContents.files());
     predictedContents.removeIf((_, _) -> true);
@@ -61,7 +61,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
       try {
         pendingScripts.addAll(analyzeBuildFile(context, script, conventionalFiles, listedSources));
       } catch (IllegalArgumentException _) {
-        predictedContents.compileTargets.inferFromNativeSources(context.projectFiles());
+        predictedContents.nativeBinaries.inferFromNativeSources(context.projectFiles());
         pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
       }
     }
@@ -147,7 +147,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                         conditionDepth > 0))
                 : buildFile.listSubdirectoryBuildFiles(context));
       } else if (tokens.get(i + 1).is("(") && COMPILING_FUNCTIONS.contains(token.text())) {
-        context.predictedContents().compileTargets.hasDynamicTargets |=
+        context.predictedContents().nativeBinaries.mayHaveUnknownBinaries |=
             !FileExecutionRisk.isTestOrSample(scriptPath);
         PythonToken nameToken = tokens.get(i + 2);
         if (token.is("extension_module") && nameToken.kind() == PythonToken.Kind.STRING) {
@@ -155,7 +155,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
               .ifPresent(directory ->
                   context
                       .predictedContents()
-                      .compileTargets
+                      .nativeBinaries
                       .extensionModules
                       .add(ArchiveMemberPaths.join(directory, nameToken.text())));
         }

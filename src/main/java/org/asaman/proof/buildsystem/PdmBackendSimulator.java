@@ -29,7 +29,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
 
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     TomlTableReader pdmSettings = context.pyproject().tableAt("tool.pdm");
     // The older pdm-pep517 backend kept the build options directly in `[tool.pdm]`, where `build`
@@ -70,13 +70,12 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY)
         .forEach(path ->
             predictedContents.addFile(
-                TrackingProjectFileReader.relativize(packageRoot, path),
+                ProjectFileReader.relativize(packageRoot, path),
                 path,
                 PredictedWheelContents.ExpectedPresence.OPTIONAL));
     selectFiles(projectFiles, includes, excludes, BY_SPECIFICITY.reversed())
         .forEach(path ->
-            predictedContents.addFile(
-                TrackingProjectFileReader.relativize(packageRoot, path), path));
+            predictedContents.addFile(ProjectFileReader.relativize(packageRoot, path), path));
     addWheelDataFiles(projectFiles, predictedContents, buildSettings.tableAt("wheel-data"));
     pdmSettings
         .tableAt("version")
@@ -94,17 +93,18 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     if (context.buildScripts().entryScripts().isEmpty()
         && !buildSettings.isTrue("run-setuptools")
         && context.buildRequirementNames().stream()
-            .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
+            .allMatch(requirementName ->
+                requirementName.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
       return metadata;
     }
     predictedContents.markIncomplete();
-    predictedContents.compileTargets.inferFromNativeSources(projectFiles);
+    predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
     // A build hook may modify even static metadata, so mark the requirement list as incomplete.
     return metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
   }
 
   private static void addWheelDataFiles(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       PredictedWheelContents predictedContents,
       TomlTableReader wheelDataSettings) {
     for (String scheme : wheelDataSettings.keys()) {
@@ -124,7 +124,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
                               + "/"
                               + (entry.getLast().isEmpty()
                                   ? ArchiveMemberPaths.fileName(path)
-                                  : TrackingProjectFileReader.relativize(entry.getLast(), path)),
+                                  : ProjectFileReader.relativize(entry.getLast(), path)),
                           path)));
     }
   }
@@ -134,7 +134,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
   /// @param patternPriority ranks include patterns that match the same path; the highest-ranked
   ///   pattern applies
   private static Set<String> selectFiles(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       List<String> includes,
       List<String> excludes,
       Comparator<String> patternPriority) {
@@ -166,9 +166,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
 
   /// Maps each path that the globs match to the matching glob with the highest priority.
   private static Map<String, String> expandGlobs(
-      TrackingProjectFileReader projectFiles,
-      List<String> patterns,
-      Comparator<String> patternPriority) {
+      ProjectFileReader projectFiles, List<String> patterns, Comparator<String> patternPriority) {
     Map<String, String> patternByPath = new HashMap<>();
     patterns.stream()
         .sorted(patternPriority)

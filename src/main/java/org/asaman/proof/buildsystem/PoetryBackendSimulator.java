@@ -19,7 +19,7 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 final class PoetryBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     TomlTableReader poetrySettings = context.pyproject().tableAt("tool.poetry");
     Map<String, List<String>> formatsByIncludedFile = findIncludedFiles(context, poetrySettings);
@@ -61,7 +61,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         .ifPresent(script -> {
           context.buildScripts().addEntryScript(script);
           predictedContents.markIncomplete();
-          predictedContents.compileTargets.inferFromNativeSources(projectFiles);
+          predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
           CompiledPythonModuleFinder.markModulesFromBuildScripts(context);
         });
     DeclaredProjectMetadata metadata = PoetryMetadataReader.read(context.pyproject());
@@ -74,7 +74,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
   /// `format` list of its pattern.
   private static Map<String, List<String>> findIncludedFiles(
       BuildSimulationContext context, TomlTableReader poetrySettings) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     Map<String, List<String>> formatsByIncludedFile = new TreeMap<>();
     poetrySettings
         .mapStringsAndTables(
@@ -100,7 +100,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
       TomlTableReader poetrySettings,
       Set<String> excludedFiles,
       Set<String> wheelOnlyFiles) {
-    TrackingProjectFileReader projectFiles = context.projectFiles();
+    ProjectFileReader projectFiles = context.projectFiles();
     PredictedWheelContents predictedContents = context.predictedContents();
     List<TomlTableReader> packages =
         poetrySettings.tables("packages").stream()
@@ -114,7 +114,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             predictedContents.addFile(
                 entry.optionalString("to").orElse("")
                     + "/"
-                    + TrackingProjectFileReader.relativize(sourceRoot, path),
+                    + ProjectFileReader.relativize(sourceRoot, path),
                 path);
             if (!appliesToFormat("sdist", entry)) {
               wheelOnlyFiles.add(path);
@@ -134,7 +134,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addFileScripts(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       PredictedWheelContents predictedContents,
       TomlTableReader scripts) {
     scripts.keys().stream()
@@ -167,8 +167,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
     return !entry.has("format") || entry.stringOrStrings("format").contains(format);
   }
 
-  private static Stream<String> findMatchingFiles(
-      TrackingProjectFileReader projectFiles, String pattern) {
+  private static Stream<String> findMatchingFiles(ProjectFileReader projectFiles, String pattern) {
     return projectFiles.glob(pattern, true).stream()
         .flatMap(path -> projectFiles.listFiles(path).stream())
         .filter(path -> !BuildSimulationContext.isBytecode(path));

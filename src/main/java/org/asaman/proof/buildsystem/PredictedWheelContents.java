@@ -54,7 +54,7 @@ public final class PredictedWheelContents {
   final Set<String> versionFiles = new TreeSet<>();
   private final Map<String, String> versionTemplates = new HashMap<>();
   final Map<String, String> generatedTextByPath = new TreeMap<>();
-  final DeclaredCompileTargets compileTargets = new DeclaredCompileTargets();
+  final ExpectedNativeBinaries nativeBinaries = new ExpectedNativeBinaries();
 
   /// Tests whether the build settings allow a source file to be in the wheel but missing from the
   /// sdist.
@@ -108,8 +108,7 @@ public final class PredictedWheelContents {
 
   /// Adds the source files inside the project's packages that match the filter as optional files,
   /// because build code may install them.
-  void addOptionalPackageFiles(
-      TrackingProjectFileReader projectFiles, Predicate<String> sourceFilter) {
+  void addOptionalPackageFiles(ProjectFileReader projectFiles, Predicate<String> sourceFilter) {
     Map<String, String> installedDirBySourceDir = new HashMap<>();
     new TreeMap<>(sourceDirByInstalledDir)
         .forEach((installedDirectory, sourceDirectory) -> {
@@ -228,7 +227,7 @@ public final class PredictedWheelContents {
     return Optional.ofNullable(generatedTextByPath.get(installedPath));
   }
 
-  public DeclaredCompileTargets compileTargets() {
-    return compileTargets;
+  public ExpectedNativeBinaries nativeBinaries() {
+    return nativeBinaries;
   }
 }

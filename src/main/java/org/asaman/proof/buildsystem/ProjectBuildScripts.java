@@ -31,7 +31,7 @@ public final class ProjectBuildScripts {
       Pattern.compile(
           "write(_text|_bytes|lines)?|dump|copy(2|file|tree|_file|_tree)|move|rename|unlink|rmtree|touch|truncate|system|[pP]open|check_call|(shutil|subprocess|fileinput)\\.\\w+|os\\.(copy|remove|replace|run|call)");
 
-  private final TrackingProjectFileReader projectFiles;
+  private final ProjectFileReader projectFiles;
   private final Set<String> entryScripts = new TreeSet<>();
   private final Set<String> wordsIncludingComments = new HashSet<>();
   private final Set<String> wordsInCode = new HashSet<>();
@@ -44,7 +44,7 @@ public final class ProjectBuildScripts {
       new Lazy<>(this::collectPathSegments);
   private final Deque<String> pendingScripts = new ArrayDeque<>();
 
-  ProjectBuildScripts(TrackingProjectFileReader projectFiles) {
+  ProjectBuildScripts(ProjectFileReader projectFiles) {
     this.projectFiles = projectFiles;
   }
 

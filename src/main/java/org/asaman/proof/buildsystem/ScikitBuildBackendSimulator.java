@@ -20,19 +20,19 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
           .tableAt("packages")
           .toStringMap()
           .forEach((wheelPath, sourcePath) ->
-              ConventionalPackageLayout.addModuleOrPackage(context, sourcePath, wheelPath, true));
+              DefaultLayoutPackageFinder.addModuleOrPackage(context, sourcePath, wheelPath, true));
     } else {
       wheelSettings
           .strings("packages")
           .forEach(sourcePath ->
-              ConventionalPackageLayout.addModuleOrPackage(
+              DefaultLayoutPackageFinder.addModuleOrPackage(
                   context,
                   sourcePath,
                   ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath)),
                   true));
     }
     if (predictedContents.files().isEmpty()) {
-      ConventionalPackageLayout.addDiscoveredPackages(context);
+      DefaultLayoutPackageFinder.addDiscoveredPackages(context);
     }
     predictedContents.addPackageDirectory(
         wheelSettings.optionalString("install-dir").orElse(context.moduleName()),
@@ -62,7 +62,7 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
     context.projectFiles().tree.paths().stream()
         .filter(path -> path.endsWith("/CMakeLists.txt") && !FileExecutionRisk.isTestOrSample(path))
         .forEach(context.buildScripts()::addHelperScript);
-    predictedContents.compileTargets.hasDynamicTargets =
+    predictedContents.nativeBinaries.mayHaveUnknownBinaries =
         !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");
     CompiledPythonModuleFinder.markCythonModules(context);
     return DeclaredProjectMetadata.fromPyproject(

@@ -25,8 +25,7 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Implements the Python operators, methods and library functions that [SetupPyStaticEvaluator]
 /// supports. File paths are relative to the project root.
-record SetupPyBuiltinEvaluator(
-    TrackingProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
+record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
   private static final Pattern FORMAT_PLACEHOLDER_PATTERN = Pattern.compile("%s|\\{}");
   private static final Map<String, String> PACKAGE_FINDER_ALIASES =
       Map.of(
@@ -78,7 +77,7 @@ record SetupPyBuiltinEvaluator(
     return new ListValue(new ArrayList<>(items), evaluator.currentBranch);
   }
 
-  private SetupPyExpressionValue stringList(Collection<String> stringList) {
+  private SetupPyExpressionValue createStringList(Collection<String> stringList) {
     return createList(stringList.stream().<SetupPyExpressionValue>map(StringValue::new).toList());
   }
 
@@ -193,12 +192,12 @@ record SetupPyBuiltinEvaluator(
 
   /// Marks a list or dict as having unknown contents, because code that cannot be analyzed may have
   /// modified the container.
-  private void markContentsUnknown(SetupPyExpressionValue value, SetupPyExpressionValue cause) {
-    if (value instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
+  private void markContentsUnknown(SetupPyExpressionValue container, SetupPyExpressionValue cause) {
+    if (container instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
       evaluator.consumeSteps(items.size() / 4);
       items.replaceAll(SetupPyExpressionValue::orAbsent);
       items.add(new UnknownValue(List.of(cause)).orAbsent());
-    } else if (value
+    } else if (container
         instanceof
         DictValue(
             Map<String, SetupPyExpressionValue> entries,
@@ -222,12 +221,12 @@ record SetupPyBuiltinEvaluator(
     SetupPyExpressionValue left = operands.getFirst();
     SetupPyExpressionValue right = operands.getLast();
     if (operator.equals("not")) {
-      return left.truthiness()
+      return left.evaluateAsBoolean()
           .map(isTruthy -> SetupPyExpressionValue.ofBoolean(!isTruthy))
           .orElse(SetupPyConstantValues.UNKNOWN);
     }
     if (operator.equals("and") || operator.equals("or")) {
-      return left.truthiness()
+      return left.evaluateAsBoolean()
           .map(isTruthy -> isTruthy == operator.equals("and") ? right : left)
           .orElseGet(() -> SetupPyExpressionValue.either(left, right));
     }
@@ -415,11 +414,12 @@ record SetupPyBuiltinEvaluator(
           case "rstrip/0" -> createString(text.stripTrailing());
           case "lower/0" -> createString(text.toLowerCase(Locale.ROOT));
           case "decode", "encode" -> createString(text);
-          case "splitlines/0" -> stringList(text.lines().toList());
+          case "splitlines/0" -> createStringList(text.lines().toList());
           case "split/0" ->
-              stringList(Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
+              createStringList(
+                  Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList());
           case "split/1" ->
-              stringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
+              createStringList(List.of(text.split(Pattern.quote(stringArguments.getFirst()), -1)));
           case "replace/2" -> {
             evaluator.consumeSteps(
                 (long) text.length() * stringArguments.getLast().length() / 1000);
@@ -516,7 +516,7 @@ record SetupPyBuiltinEvaluator(
           case "open" -> path.map(PathValue::new);
           case "glob", "iglob" ->
               path.map(text ->
-                  stringList(
+                  createStringList(
                       projectFiles.glob(
                           keywordArguments.get("recursive").isSameAs(SetupPyConstantValues.TRUE)
                               ? text
@@ -533,7 +533,7 @@ record SetupPyBuiltinEvaluator(
                       arguments.size() > 2 ? arguments.get(2) : SetupPyConstantValues.ABSENT));
           case "cythonize", "mypycify" ->
               Optional.of(
-                  new SetupPyExpressionValue.CompileTarget(
+                  new SetupPyExpressionValue.NativeExtension(
                       simpleName, SetupPyConstantValues.ABSENT, firstArgument));
           case "print",
               "len",
@@ -549,7 +549,7 @@ record SetupPyBuiltinEvaluator(
               Optional.of(new UnknownValue(arguments));
           default ->
               Optional.<SetupPyExpressionValue>of(
-                      new SetupPyExpressionValue.CompileTarget(
+                      new SetupPyExpressionValue.NativeExtension(
                           simpleName,
                           resolveArgument(keywordArguments, "name", firstArgument),
                           resolveArgument(keywordArguments, "sources", secondArgument)))
@@ -576,7 +576,7 @@ record SetupPyBuiltinEvaluator(
         value ->
             value instanceof StringValue(String text)
                 ? PartiallyKnownList.of(List.of(text.split("")))
-                : new SetupPyValueToListConverter(projectFiles).flattenToStrings(value);
+                : new SetupPyArgumentFlattener(projectFiles).flattenToStrings(value);
     PartiallyKnownList<String> excludePatterns = toPatterns.apply(excludeArgument);
     PartiallyKnownList<String> includePatterns =
         toPatterns.apply(includeArgument.isNoneOrAbsent() ? new StringValue("*") : includeArgument);

@@ -31,7 +31,7 @@ sealed interface SetupPyExpressionValue {
   record FunctionValue(PythonAstNode definition) implements SetupPyExpressionValue {}
 
   /// The result of a call such as `Extension(...)`, `cythonize(...)` or `mypycify(...)`.
-  record CompileTarget(
+  record NativeExtension(
       String calleeName, SetupPyExpressionValue name, SetupPyExpressionValue sources)
       implements SetupPyExpressionValue {}
 
@@ -71,7 +71,7 @@ sealed interface SetupPyExpressionValue {
         items.collect(Collectors.toCollection(ArrayList::new)), SetupPyConstantValues.ABSENT);
   }
 
-  static SetupPyExpressionValue stringList(Collection<String> stringList) {
+  static SetupPyExpressionValue ofStrings(Collection<String> stringList) {
     return ofList(stringList.stream().map(StringValue::new));
   }
 
@@ -120,7 +120,7 @@ sealed interface SetupPyExpressionValue {
   }
 
   /// Returns the result of Python's `bool()` for this value, or empty if the result is unknown.
-  default Optional<Boolean> truthiness() {
+  default Optional<Boolean> evaluateAsBoolean() {
     return switch (this) {
       case StringValue(String text) -> Optional.of(!text.isEmpty());
       case Symbol(String name) when name.matches("None|True|False|\\d*") ->

@@ -60,14 +60,13 @@ final class SetupPyStaticEvaluator {
     RETURN
   }
 
-  private SetupPyStaticEvaluator(TrackingProjectFileReader projectFiles) {
+  private SetupPyStaticEvaluator(ProjectFileReader projectFiles) {
     builtins = new SetupPyBuiltinEvaluator(projectFiles, this);
   }
 
   /// Returns the keyword arguments that the script passes to `setup()`. All arguments are unknown
   /// if no call is found or the script is too complex.
-  static DictValue evaluateSetupArguments(
-      PythonAstNode script, TrackingProjectFileReader projectFiles) {
+  static DictValue evaluateSetupArguments(PythonAstNode script, ProjectFileReader projectFiles) {
     SetupPyStaticEvaluator evaluator = new SetupPyStaticEvaluator(projectFiles);
     DictValue mergedArguments = SetupPyExpressionValue.ofDict(Map.of());
     try {
@@ -130,7 +129,7 @@ final class SetupPyStaticEvaluator {
       case FUNCTION -> scope.put(node.text(), new SetupPyExpressionValue.FunctionValue(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
-        Optional<Boolean> conditionValue = evaluate(node.child(0)).truthiness();
+        Optional<Boolean> conditionValue = evaluate(node.child(0)).evaluateAsBoolean();
         return conditionValue.isPresent()
             ? execute(node.child(conditionValue.get() ? 1 : 2))
             : executeAllBranches(
@@ -274,7 +273,7 @@ final class SetupPyStaticEvaluator {
               node.text(), node.children().stream().map(this::evaluate).toList());
       case CONDITIONAL ->
           evaluate(node.child(1))
-              .truthiness()
+              .evaluateAsBoolean()
               .map(conditionValue -> evaluate(node.child(conditionValue ? 0 : 2)))
               .orElseGet(() ->
                   SetupPyExpressionValue.either(evaluate(node.child(0)), evaluate(node.child(2))));
@@ -341,7 +340,7 @@ final class SetupPyStaticEvaluator {
         node.child(clauseIndex).kind() == Kind.FOR
             ? executeLoop(node.child(clauseIndex), remainingClauses)
             : evaluate(node.child(clauseIndex))
-                .truthiness()
+                .evaluateAsBoolean()
                 .map(conditionValue ->
                     conditionValue ? remainingClauses.get() : StatementOutcome.NEXT)
                 .orElseGet(() ->

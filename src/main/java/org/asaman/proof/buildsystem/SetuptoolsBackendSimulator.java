@@ -30,7 +30,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     context.buildScripts().addEntryScript("setup.py");
     MergedSetuptoolsOptions options =
         new MergedSetuptoolsOptions(context.projectFiles(), context.pyproject());
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(context.projectFiles());
     PartiallyKnownList<String> commands =
         converter.flatMapEntries(
             options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
@@ -57,7 +57,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
             context, options, !customBuildCommands.stream().allMatch("build_ext"::equals))
         .addSelectedFiles();
     new SetuptoolsExtensionModuleFinder(context, options)
-        .recordCompileTargets(
+        .recordNativeBinaries(
             options.mayHaveUnknownArguments()
                 || options.hasOption("distclass")
                 || customBuildCommands.stream()
@@ -91,7 +91,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .flatMap(key -> options.setupCfg.option("versioneer", key).stream())
         .map(ArchiveMemberPaths::normalize)
         .forEach(versionFiles::add);
-    new SetupPyValueToListConverter(context.projectFiles())
+    new SetupPyArgumentFlattener(context.projectFiles())
         .collectReachableStrings(options.get("use_scm_version")).stream()
             .map(ArchiveMemberPaths::normalize)
             .forEach(versionFiles::add);
@@ -156,8 +156,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   }
 
   static DeclaredProjectMetadata readMetadata(
-      TrackingProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+      ProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
+    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(projectFiles);
     PartiallyKnownList<DeclaredRequirement> extraRequirements =
         converter.flatMapEntries(
             options.get("extras_require"),
@@ -218,8 +218,8 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   /// Parses a `setup()` argument such as `install_requires`. If code computes the list, the strings
   /// and requirements files that the code uses are returned as possible requirements.
   private static PartiallyKnownList<DeclaredRequirement> readRequirements(
-      TrackingProjectFileReader projectFiles, SetupPyExpressionValue value) {
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+      ProjectFileReader projectFiles, SetupPyExpressionValue value) {
+    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(projectFiles);
     PartiallyKnownList<DeclaredRequirement> requirements =
         converter.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
     if (!requirements.mayHaveUnknownItems()

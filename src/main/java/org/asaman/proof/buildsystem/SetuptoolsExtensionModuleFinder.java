@@ -14,32 +14,32 @@ record SetuptoolsExtensionModuleFinder(
   /// Records the project's extension modules and executables in the predicted wheel contents.
   ///
   /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
-  void recordCompileTargets(boolean hasCustomBuildCommands) {
-    DeclaredCompileTargets compileTargets = context.predictedContents().compileTargets;
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+  void recordNativeBinaries(boolean hasCustomBuildCommands) {
+    ExpectedNativeBinaries nativeBinaries = context.predictedContents().nativeBinaries;
+    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(context.projectFiles());
     context
         .pyproject()
         .tableAt("tool.setuptools")
         .tables("ext-modules")
         .forEach(
-            module -> compileTargets.extensionModules.add(module.string("name").replace('.', '/')));
+            module -> nativeBinaries.extensionModules.add(module.string("name").replace('.', '/')));
     TomlTableReader rustSettings = context.pyproject().tableAt("tool.setuptools-rust");
-    compileTargets.hasDynamicTargets =
+    nativeBinaries.mayHaveUnknownBinaries =
         rustSettings.has("ext-modules")
             || rustSettings.has("bins")
             || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
                 .anyMatch(options::hasOption);
     rustSettings.tables("bins").stream()
         .filter(binTarget -> binTarget.isString("target"))
-        .forEach(binTarget -> compileTargets.executables.add(binTarget.string("target")));
+        .forEach(binTarget -> nativeBinaries.executables.add(binTarget.string("target")));
     String packagePrefix = options.get("ext_package").asText().map(name -> name + ".").orElse("");
     SetupPyExpressionValue extModules = options.get("ext_modules");
-    compileTargets.hasDynamicTargets |=
+    nativeBinaries.mayHaveUnknownBinaries |=
         options.hasOption("ext_modules") && converter.flatten(extModules).mayHaveUnknownItems();
     for (SetupPyExpressionValue value : converter.collectReachableValues(extModules)) {
       if (value
           instanceof
-          SetupPyExpressionValue.CompileTarget(
+          SetupPyExpressionValue.NativeExtension(
               String calleeName,
               SetupPyExpressionValue name,
               SetupPyExpressionValue sources)) {
@@ -47,13 +47,13 @@ record SetuptoolsExtensionModuleFinder(
         names
             .possibleItems()
             .forEach(moduleName ->
-                compileTargets.extensionModules.add(
+                nativeBinaries.extensionModules.add(
                     (packagePrefix + moduleName).replace('.', '/')));
-        compileTargets.hasDynamicTargets |=
+        nativeBinaries.mayHaveUnknownBinaries |=
             names.mayHaveUnknownItems()
                 || name.isNoneOrAbsent()
                 || names.possibleItems().stream().anyMatch(BoundedGlobMatcher::containsWildcard);
-        compileTargets.usesMypyc |= calleeName.equals("mypycify");
+        nativeBinaries.usesMypyc |= calleeName.equals("mypycify");
         if (calleeName.equals("mypycify")
             && converter.flattenToStrings(sources).mayHaveUnknownItems()) {
           CompiledPythonModuleFinder.markAllAsMypycCompiled(context);
@@ -61,13 +61,13 @@ record SetuptoolsExtensionModuleFinder(
         markCompiledPythonModules(converter.collectReachableStrings(sources));
         converter.collectReachableStrings(sources).stream()
             .map(ArchiveMemberPaths::normalize)
-            .forEach(compileTargets.sourceFiles::add);
+            .forEach(nativeBinaries.sourceFiles::add);
       }
     }
     if (hasCustomBuildCommands) {
-      compileTargets.inferFromNativeSources(context.projectFiles());
+      nativeBinaries.inferFromNativeSources(context.projectFiles());
     }
-    if (compileTargets.hasDynamicTargets) {
+    if (nativeBinaries.mayHaveUnknownBinaries) {
       CompiledPythonModuleFinder.markCythonModules(context);
     }
   }
@@ -86,7 +86,7 @@ record SetuptoolsExtensionModuleFinder(
           .forEach((wheelPath, entry) -> {
             if (paths.contains(entry.sourcePath())) {
               ArchiveMemberPaths.toModulePath(wheelPath)
-                  .ifPresent(context.predictedContents().compileTargets.compiledPythonModules::add);
+                  .ifPresent(context.predictedContents().nativeBinaries.compiledPythonModules::add);
             }
           });
     }

@@ -23,10 +23,10 @@ import org.asaman.proof.compare.filetree.CommitFileTree;
 /// Selects the modules, data files and scripts that setuptools would put into a wheel.
 final class SetuptoolsFileSelector {
   private final BuildSimulationContext context;
-  private final TrackingProjectFileReader projectFiles;
+  private final ProjectFileReader projectFiles;
   private final PredictedWheelContents predictedContents;
   private final MergedSetuptoolsOptions options;
-  private final SetupPyValueToListConverter converter;
+  private final SetupPyArgumentFlattener converter;
   private final boolean hasCustomCommands;
   private final Map<String, String> packageDirs;
 
@@ -41,7 +41,7 @@ final class SetuptoolsFileSelector {
     this.options = options;
     projectFiles = context.projectFiles();
     predictedContents = context.predictedContents();
-    converter = new SetupPyValueToListConverter(projectFiles);
+    converter = new SetupPyArgumentFlattener(projectFiles);
     packageDirs = new HashMap<>(options.discoveredPackageDirs);
   }
 
@@ -125,14 +125,14 @@ final class SetuptoolsFileSelector {
 
   private void addConventionalPackages() {
     if (packageDirs.containsKey("")) {
-      ConventionalPackageLayout.addDiscoveredPackages(
+      DefaultLayoutPackageFinder.addDiscoveredPackages(
           context, List.of(ArchiveMemberPaths.normalize(packageDirs.get(""))));
     } else {
-      ConventionalPackageLayout.addDiscoveredPackages(context);
+      DefaultLayoutPackageFinder.addDiscoveredPackages(context);
     }
     packageDirs.forEach((name, path) -> {
       if (!name.isEmpty()) {
-        ConventionalPackageLayout.addModuleOrPackage(context, path, name.replace('.', '/'), false);
+        DefaultLayoutPackageFinder.addModuleOrPackage(context, path, name.replace('.', '/'), false);
       }
     });
   }
@@ -284,7 +284,7 @@ final class SetuptoolsFileSelector {
   /// Implements `include_package_data`: adds each file in the sdist manifest to its nearest
   /// enclosing package.
   private void addManifestData(Set<String> defaultFiles) {
-    Optional<Boolean> includePackageData = options.get("include_package_data").truthiness();
+    Optional<Boolean> includePackageData = options.get("include_package_data").evaluateAsBoolean();
     if (!includePackageData.orElse(true)) {
       return;
     }
@@ -361,7 +361,7 @@ final class SetuptoolsFileSelector {
                           .possibleItems()
                           .stream()
                           .map(line -> DeclaredRequirement.parse(line).requiredPackage().name()))
-                  .anyMatch(tool -> tool.matches("setuptools-(scm|git)|pbr"));
+                  .anyMatch(requirementName -> requirementName.matches("setuptools-(scm|git)|pbr"));
       return hasVcsPlugin ? projectFiles.listFiles("") : List.of();
     }
     String eggInfoName =

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /// Applies the include and exclude commands of `MANIFEST.in` to a list of files, as setuptools
 /// does.
-record SetuptoolsManifestEvaluator(TrackingProjectFileReader projectFiles) {
+record SetuptoolsManifestEvaluator(ProjectFileReader projectFiles) {
   /// Returns true if any path in `MANIFEST.in` is `.` or starts with `./`.
   boolean hasDotRelativePaths() {
     return Stream.of(projectFiles.readText("MANIFEST.in").replaceAll("#.*", "").split("\\s+"))

@@ -34,7 +34,7 @@ final class SetuptoolsPackageDiscovery {
   /// package are marked as possibly absent, because an sdist lacks the excluded parent's
   /// `__init__.py`.
   static List<SetupPyExpressionValue> evaluateFindPackages(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       String root,
       boolean includeNamespaces,
       List<String> includePatterns,
@@ -71,7 +71,7 @@ final class SetuptoolsPackageDiscovery {
   }
 
   static List<String> findPackages(
-      TrackingProjectFileReader projectFiles,
+      ProjectFileReader projectFiles,
       String root,
       boolean includeNamespaces,
       List<String> includePatterns,
@@ -80,7 +80,7 @@ final class SetuptoolsPackageDiscovery {
     Deque<String> pendingPaths = new ArrayDeque<>(projectFiles.listChildren(root));
     while (!pendingPaths.isEmpty()) {
       String path = pendingPaths.pop();
-      String name = TrackingProjectFileReader.relativize(root, path).replace('/', '.');
+      String name = ProjectFileReader.relativize(root, path).replace('/', '.');
       if (!projectFiles.hasFile(path)
           && !ArchiveMemberPaths.fileName(path).contains(".")
           && (includeNamespaces || projectFiles.hasFile(path + "/__init__.py"))) {
@@ -99,7 +99,7 @@ final class SetuptoolsPackageDiscovery {
   /// Emulates setuptools' automatic discovery of packages and modules. If a src layout is detected,
   /// adds `src` to `packageDirs`.
   static DiscoveryResult discoverAutomatically(
-      TrackingProjectFileReader projectFiles, Map<String, String> packageDirs) {
+      ProjectFileReader projectFiles, Map<String, String> packageDirs) {
     List<String> explicitPackages =
         packageDirs.keySet().stream()
             .filter(name -> !name.isEmpty())
@@ -139,7 +139,7 @@ final class SetuptoolsPackageDiscovery {
   }
 
   private static List<String> findModules(
-      TrackingProjectFileReader projectFiles, String root, List<String> excludePatterns) {
+      ProjectFileReader projectFiles, String root, List<String> excludePatterns) {
     return projectFiles.globFiles(root + "/*.py", false).stream()
         .map(path -> ArchiveMemberPaths.fileName(path).replaceFirst("\\.py$", ""))
         .filter(name ->

@@ -82,7 +82,7 @@ public record StaticallyAnalyzedProject(
   ///
   /// @throws AsamanException if the settings are malformed, too large or too complex
   public static StaticallyAnalyzedProject analyze(FileTree files, Release release) {
-    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
+    ProjectFileReader projectFiles = new ProjectFileReader(files, release);
     try {
       return analyze(projectFiles, projectFiles.readToml("pyproject.toml"));
     } catch (AsamanException e) {
@@ -99,7 +99,7 @@ public record StaticallyAnalyzedProject(
   }
 
   private static StaticallyAnalyzedProject analyze(
-      TrackingProjectFileReader projectFiles, TomlTableReader pyproject) {
+      ProjectFileReader projectFiles, TomlTableReader pyproject) {
     TomlTableReader buildSystem = pyproject.tableAt("build-system");
     TomlTableReader backendSettings =
         buildSystem
@@ -151,12 +151,12 @@ public record StaticallyAnalyzedProject(
                     .findFirst())
             .orElse(
                 new KnownBackend(
-                    FallbackBackendSimulator.BACKEND_NAME,
+                    UnknownBuildBackendSimulator.BACKEND_NAME,
                     Set.of(),
-                    new FallbackBackendSimulator()));
+                    new UnknownBuildBackendSimulator()));
     DeclaredProjectMetadata metadata = backend.simulator().simulate(context);
     if (isCustomBackend) {
-      context.predictedContents().compileTargets.inferFromNativeSources(projectFiles);
+      context.predictedContents().nativeBinaries.inferFromNativeSources(projectFiles);
       metadata =
           DeclaredProjectMetadata.fromPyproject(
               pyproject,
@@ -246,7 +246,7 @@ public record StaticallyAnalyzedProject(
   /// `.egg-info`.
   public boolean mayUseSetuptools() {
     return usesAnyBackend(
-        SetuptoolsBackendSimulator.BACKEND_NAME, FallbackBackendSimulator.BACKEND_NAME);
+        SetuptoolsBackendSimulator.BACKEND_NAME, UnknownBuildBackendSimulator.BACKEND_NAME);
   }
 
   /// Returns the package names listed in `build-system.requires`.
@@ -257,7 +257,7 @@ public record StaticallyAnalyzedProject(
 
   /// Returns true if the path matches a `license-files` pattern in `pyproject.toml`.
   public boolean isDeclaredLicenseFile(String path) {
-    TrackingProjectFileReader projectFiles = new TrackingProjectFileReader(files, release);
+    ProjectFileReader projectFiles = new ProjectFileReader(files, release);
     return Stream.of(pyproject.tableAt("project"), pyproject.tableAt("tool.setuptools"))
         .filter(table -> !table.isTable("license-files"))
         .flatMap(table -> table.stringOrStrings("license-files").stream().limit(100))

@@ -31,7 +31,7 @@ record AttestationHtmlPageFormatter(
         pathSegments.isEmpty() ? "Rebuilt Python wheels" : String.join(" / ", pathSegments);
     String links =
         fileNames.stream()
-            .filter(fileName -> !fileName.equals(AttestationFolder.KEYS_DIRECTORY + "/"))
+            .filter(fileName -> !fileName.equals(AttestationDirectory.KEYS_DIRECTORY + "/"))
             .map(fileName ->
                 "<li><a href=\"%s\">%s</a>%s</li>\n"
                     .formatted(
@@ -123,7 +123,7 @@ record AttestationHtmlPageFormatter(
         kindPrefix.equals(SUMMARY_PREFIX)
             ? pathSegments.getLast()
             : kindPrefix.equals(BUILD_PREFIX)
-                ? fileName.replace(InTotoStatement.SUFFIX, AttestationFolder.WHEEL_SUFFIX)
+                ? fileName.replace(InTotoStatement.SUFFIX, AttestationDirectory.WHEEL_SUFFIX)
                 // The rebuilt wheel is not published, so cosign cannot check its hash.
                 : "--check-claims=false";
     return """
@@ -136,7 +136,7 @@ record AttestationHtmlPageFormatter(
     """
         .formatted(
             escapeHtml(fileName),
-            AttestationFolder.KEYS_DIRECTORY,
+            AttestationDirectory.KEYS_DIRECTORY,
             escapeHtml(keyFileName),
             subjectArgument.startsWith("-")
                 ? ""

@@ -38,7 +38,7 @@ public final class AuditEvidenceArchiveWriter {
       """;
 
   private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
-  private final List<SbomWheelWithBuildInputs> wheels = new ArrayList<>();
+  private final List<SbomWheelEntry> wheels = new ArrayList<>();
   private final SdistFetcher sdistFetcher;
   private final DiskCacheStore store;
   private final Path attestationDirectory;
@@ -59,8 +59,8 @@ public final class AuditEvidenceArchiveWriter {
   }
 
   /// Returns the staging directory for the attestations to include in the archive.
-  public AttestationFolder attestations() {
-    return new AttestationFolder(attestationDirectory, author);
+  public AttestationDirectory attestations() {
+    return new AttestationDirectory(attestationDirectory, author);
   }
 
   public void addTextFile(String name, String text) {
@@ -68,7 +68,7 @@ public final class AuditEvidenceArchiveWriter {
   }
 
   /// Adds a wheel to the archive, along with its sdist if available.
-  public void addWheel(SbomWheelWithBuildInputs wheelWithInputs, String filename) {
+  public void addWheel(SbomWheelEntry wheelWithInputs, String filename) {
     wheels.add(wheelWithInputs);
     wheelWithInputs
         .wheel()

@@ -56,7 +56,7 @@ public final class CycloneDxSbomGenerator {
   private final Application application;
   private final Map<SbomPythonPackage, SbomComponent> componentByPackage = new HashMap<>();
   private final Map<SbomPythonPackage, List<Requirement>> declaredRequirements = new HashMap<>();
-  private final Map<SbomWheelWithBuildInputs, EmbeddedLibraryAndCrateFinder> contentsByWheel =
+  private final Map<SbomWheelEntry, WheelNativeDependencyScanner> findersByWheel =
       new LinkedHashMap<>();
 
   /// The native libraries and Rust crates inside all wheels, keyed by CycloneDX `bom-ref`.
@@ -80,33 +80,32 @@ public final class CycloneDxSbomGenerator {
   }
 
   /// Reads all wheels immediately, so the caller may delete the wheel files afterwards.
-  public CycloneDxSbomGenerator(
-      Application application, List<SbomWheelWithBuildInputs> shippedWheels)
+  public CycloneDxSbomGenerator(Application application, List<SbomWheelEntry> shippedWheels)
       throws InterruptedException {
     this.application = application;
-    Map<String, SbomWheelWithBuildInputs> wheelsByBomRef = new TreeMap<>();
+    Map<String, SbomWheelEntry> wheelsByBomRef = new TreeMap<>();
     shippedWheels.forEach(wheel -> wheelsByBomRef.putIfAbsent(wheel.wheel().bomRef(), wheel));
-    List<SbomWheelWithBuildInputs> sortedWheels = List.copyOf(wheelsByBomRef.values());
-    Iterator<EmbeddedLibraryAndCrateFinder> contents =
+    List<SbomWheelEntry> sortedWheels = List.copyOf(wheelsByBomRef.values());
+    Iterator<WheelNativeDependencyScanner> finders =
         ParallelTasks.map(
                 Runtime.getRuntime().availableProcessors(),
                 sortedWheels,
-                EmbeddedLibraryAndCrateFinder::new)
+                WheelNativeDependencyScanner::new)
             .iterator();
-    for (SbomWheelWithBuildInputs wheel : sortedWheels) {
-      contentsByWheel.put(wheel, contents.next());
+    for (SbomWheelEntry wheel : sortedWheels) {
+      findersByWheel.put(wheel, finders.next());
       declaredRequirements.put(
           wheel.wheel(),
           wheel.wheel().file().map(WheelMetadataReader::readRequirements).orElse(List.of()));
-      Stream.concat(Stream.of(wheel.wheel()), wheel.buildTools().stream())
+      Stream.concat(Stream.of(wheel.wheel()), wheel.buildDependencies().stream())
           .forEach(pythonPackage ->
               componentByPackage.computeIfAbsent(
                   pythonPackage, CycloneDxSbomGenerator::toComponent));
     }
     // Merge components that occur in several wheels, because only some wheels state a crate's
     // license or mark the crate as not shipped.
-    contentsByWheel.values().stream()
-        .flatMap(content -> content.components().stream())
+    findersByWheel.values().stream()
+        .flatMap(finder -> finder.components().stream())
         .forEach(component ->
             embeddedComponents.merge(
                 toBomRef(component),
@@ -119,7 +118,7 @@ public final class CycloneDxSbomGenerator {
 
   /// Returns the libraries that vulnerability scanners cannot identify, because they have neither a
   /// CPE identifier nor a Linux distribution package.
-  public List<String> librariesWithoutCpe() {
+  public List<String> findLibrariesWithoutCpe() {
     return embeddedComponents.values().stream()
         .filter(SbomComponent::lacksCpe)
         .map(component ->
@@ -131,9 +130,9 @@ public final class CycloneDxSbomGenerator {
 
   /// Returns the wheels that contain machine code. Such wheels may include statically linked
   /// libraries that the SBOM does not list.
-  public List<SbomPythonPackage> wheelsWithMachineCode() {
-    return contentsByWheel.entrySet().stream()
-        .filter(entry -> entry.getValue().hasMachineCode())
+  public List<SbomPythonPackage> findWheelsWithMachineCode() {
+    return findersByWheel.entrySet().stream()
+        .filter(entry -> entry.getValue().mayContainMachineCode())
         .map(entry -> entry.getKey().wheel())
         .toList();
   }
@@ -158,7 +157,7 @@ public final class CycloneDxSbomGenerator {
         .put("bom-ref", APPLICATION);
 
     ArrayNode components = document.putArray("components");
-    contentsByWheel.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
+    findersByWheel.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
     embeddedComponents.forEach(
         (bomRef, component) -> writeEmbeddedComponent(components.addObject(), bomRef, component));
 
@@ -168,17 +167,17 @@ public final class CycloneDxSbomGenerator {
             dependencyRefs.forEach(
                 dependencies.addObject().put("ref", dependent).putArray("dependsOn")::add));
 
-    if (!wheelsWithMachineCode().isEmpty()) {
+    if (!findWheelsWithMachineCode().isEmpty()) {
       ArrayNode possiblyIncompleteRefs =
           document
               .putArray("compositions")
               .addObject()
               .put("aggregate", "unknown")
               .putArray("dependencies");
-      wheelsWithMachineCode().forEach(wheel -> possiblyIncompleteRefs.add(wheel.bomRef()));
+      findWheelsWithMachineCode().forEach(wheel -> possiblyIncompleteRefs.add(wheel.bomRef()));
     }
     ArrayNode builds = document.putArray("formulation");
-    contentsByWheel.keySet().forEach(wheel -> writeBuildTools(builds, wheel));
+    findersByWheel.keySet().forEach(wheel -> writeBuildDependencies(builds, wheel));
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
   }
 
@@ -199,16 +198,16 @@ public final class CycloneDxSbomGenerator {
     Function<String, SortedSet<String>> dependenciesOf =
         bomRef -> edges.computeIfAbsent(bomRef, _ -> new TreeSet<>());
     Map<String, Set<ProjectName>> requiredNamesByWheel = resolveRequiredPackages();
-    contentsByWheel.forEach((wheel, content) -> {
+    findersByWheel.forEach((wheel, finder) -> {
       String id = wheel.wheel().bomRef();
       dependenciesOf
           .apply(id)
           .addAll(findWheelBomRefs(requiredNamesByWheel.getOrDefault(id, Set.of())::contains));
-      content.components().stream()
+      finder.components().stream()
           .filter(SbomComponent::shipped)
           .forEach(component -> dependenciesOf.apply(id).add(toBomRef(component)));
-      content
-          .dependencies()
+      finder
+          .buildDependencyGraph()
           .forEach((dependent, usedComponents) ->
               usedComponents.forEach(
                   component -> dependenciesOf.apply(toBomRef(dependent)).add(toBomRef(component))));
@@ -227,8 +226,8 @@ public final class CycloneDxSbomGenerator {
   }
 
   private List<String> findWheelBomRefs(Predicate<ProjectName> nameFilter) {
-    return contentsByWheel.keySet().stream()
-        .map(SbomWheelWithBuildInputs::wheel)
+    return findersByWheel.keySet().stream()
+        .map(SbomWheelEntry::wheel)
         .filter(wheel -> nameFilter.test(ProjectName.of(wheel.name())))
         .map(SbomPythonPackage::bomRef)
         .toList();
@@ -270,7 +269,7 @@ public final class CycloneDxSbomGenerator {
         .orElse(true);
   }
 
-  private void writeWheel(ObjectNode node, SbomWheelWithBuildInputs wheel) {
+  private void writeWheel(ObjectNode node, SbomWheelEntry wheel) {
     writeComponent(node, "library", Objects.requireNonNull(componentByPackage.get(wheel.wheel())))
         .put("bom-ref", wheel.wheel().bomRef());
     wheel
@@ -295,8 +294,8 @@ public final class CycloneDxSbomGenerator {
 
   private void writeEmbeddedComponent(ObjectNode node, String bomRef, SbomComponent component) {
     writeComponent(node, "library", component).put("bom-ref", bomRef);
-    contentsByWheel.values().stream()
-        .flatMap(content -> content.occurrences().stream())
+    findersByWheel.values().stream()
+        .flatMap(finder -> finder.occurrences().stream())
         .filter(file -> toBomRef(file.library()).equals(bomRef))
         .distinct()
         .forEach(file -> {
@@ -309,21 +308,22 @@ public final class CycloneDxSbomGenerator {
         });
   }
 
-  private void writeBuildTools(ArrayNode builds, SbomWheelWithBuildInputs wheel) {
-    List<SbomComponent> tools =
+  private void writeBuildDependencies(ArrayNode builds, SbomWheelEntry wheel) {
+    List<SbomComponent> buildDependencies =
         Stream.concat(
-                wheel.buildTools().stream().map(componentByPackage::get),
+                wheel.buildDependencies().stream().map(componentByPackage::get),
                 wheel.toolchain().stream().map(CycloneDxSbomGenerator::toComponent))
             .distinct()
             .toList();
-    if (!tools.isEmpty()) {
-      ArrayNode toolNodes =
+    if (!buildDependencies.isEmpty()) {
+      ArrayNode dependencyNodes =
           builds
               .addObject()
               .put("bom-ref", "build of " + wheel.wheel().bomRef())
               .putArray("components");
-      tools.forEach(
-          tool -> writeComponent(toolNodes.addObject(), "library", tool).put("scope", "excluded"));
+      buildDependencies.forEach(buildDependency ->
+          writeComponent(dependencyNodes.addObject(), "library", buildDependency)
+              .put("scope", "excluded"));
     }
   }
 
@@ -331,7 +331,7 @@ public final class CycloneDxSbomGenerator {
   /// are added only if verified, because other tools treat them as facts.
   private static void writeRepositoryCheck(
       ObjectNode component, GitRepositoryCheckResult checkResult) {
-    GitRepositoryCheckSbomProperties.toProperties(checkResult)
+    GitComparisonResultSerializer.toProperties(checkResult)
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
     checkResult
         .source()

@@ -110,17 +110,21 @@ public record SlsaProvenance(
   static InTotoStatement createBuildStatement(BuildRecord record, AttestationAuthor author) {
     BuildRecord.Inputs inputs = record.inputs();
     ArrayNode dependencies = JsonMapper.shared().createArrayNode();
-    inputs.buildRequirements().forEach(tool -> addBuildTool(dependencies, tool));
+    inputs
+        .buildRequirements()
+        .forEach(buildDependency -> addBuildDependency(dependencies, buildDependency));
     inputs
         .pinnedToolchain()
         .ifPresent(toolchain ->
             addToolchain(
                 dependencies, PinnedToolchain.parse(toolchain.spec(), toolchain.packages())));
-    inputs.crates().forEach(crate -> crate(dependencies, crate));
+    inputs.crates().forEach(crate -> addCrate(dependencies, crate));
     inputs
         .repair()
         .ifPresent(repair -> {
-          repair.tools().forEach(tool -> addBuildTool(dependencies, tool));
+          repair
+              .tools()
+              .forEach(buildDependency -> addBuildDependency(dependencies, buildDependency));
           repair.grafted().forEach(library -> addBundledLibrary(dependencies, library));
         });
     inputs
@@ -162,15 +166,15 @@ public record SlsaProvenance(
     ArrayNode dependencies = JsonMapper.shared().createArrayNode();
     recipe
         .tools()
-        .forEach(tool ->
+        .forEach(buildDependency ->
             addDependency(
                 dependencies,
-                tool.filename(),
-                SbomComponent.purl("pypi", tool.name(), tool.version()),
-                tool.sha256()));
+                buildDependency.filename(),
+                SbomComponent.purl("pypi", buildDependency.name(), buildDependency.version()),
+                buildDependency.sha256()));
     recipe.toolchain().ifPresent(toolchain -> addToolchain(dependencies, toolchain));
     rebuiltWheel.libraries().forEach(library -> addBundledLibrary(dependencies, library));
-    rebuiltWheel.crates().forEach(crate -> crate(dependencies, crate));
+    rebuiltWheel.crates().forEach(crate -> addCrate(dependencies, crate));
     recipe
         .root()
         .ifPresent(root ->
@@ -210,7 +214,7 @@ public record SlsaProvenance(
     comparison
         .repositoryCheck()
         .ifPresent(checkResult ->
-            GitRepositoryCheckSbomProperties.toProperties(checkResult)
+            GitComparisonResultSerializer.toProperties(checkResult)
                 .forEach(byproduct.withObject("/annotations/repository")::put));
     return new InTotoStatement(
         rebuiltWheel.filename(), rebuiltWheel.sha256(), PREDICATE_TYPE, predicate);
@@ -242,12 +246,13 @@ public record SlsaProvenance(
     return predicate;
   }
 
-  private static void addBuildTool(ArrayNode dependencies, BuildRecord.Requirement tool) {
+  private static void addBuildDependency(
+      ArrayNode dependencies, BuildRecord.Requirement buildDependency) {
     addDependency(
         dependencies,
-        tool.filename(),
-        SbomComponent.purl("pypi", tool.name(), tool.version()),
-        tool.sha256());
+        buildDependency.filename(),
+        SbomComponent.purl("pypi", buildDependency.name(), buildDependency.version()),
+        buildDependency.sha256());
   }
 
   private static void addBundledLibrary(ArrayNode dependencies, BuildRecord.Graft library) {
@@ -269,7 +274,7 @@ public record SlsaProvenance(
 
   /// Appends a Rust crate to the JSON array of dependencies. The crate is given in the form `NAME
   /// VERSION sha256:HASH`.
-  private static void crate(ArrayNode dependencies, String crate) {
+  private static void addCrate(ArrayNode dependencies, String crate) {
     String[] fields = crate.split(" ");
     addDependency(
         dependencies,

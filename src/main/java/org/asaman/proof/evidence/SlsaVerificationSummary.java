@@ -8,7 +8,7 @@ import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.WheelMatchLevel;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -30,14 +30,14 @@ final class SlsaVerificationSummary {
       WheelName wheel,
       String sha256,
       Optional<WheelMatchLevel> result,
-      Optional<TrustedBuilderVotes.AttestationStoreFile> localAttestation,
-      Optional<TrustedBuilderVotes> votes,
+      Optional<TrustedBuilderResults.AttestationStoreFile> localAttestation,
+      Optional<TrustedBuilderResults> votes,
       Optional<GitRepositoryCheckResult> repositoryCheck,
       AttestationAuthor author) {
-    List<TrustedBuilderVotes.AttestationStoreFile> statements =
+    List<TrustedBuilderResults.AttestationStoreFile> statements =
         new ArrayList<>(localAttestation.stream().toList());
     votes.stream()
-        .flatMap(builderVotes -> builderVotes.confirmingVotes().stream())
+        .flatMap(builderVotes -> builderVotes.confirmingResults().stream())
         .flatMap(vote -> vote.statement().stream())
         .forEach(statements::add);
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
@@ -48,7 +48,7 @@ final class SlsaVerificationSummary {
         SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
     predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
     ArrayNode inputAttestations = predicate.putArray("inputAttestations");
-    for (TrustedBuilderVotes.AttestationStoreFile statement : statements) {
+    for (TrustedBuilderResults.AttestationStoreFile statement : statements) {
       inputAttestations
           .addObject()
           .put("uri", statement.path())
@@ -63,7 +63,7 @@ final class SlsaVerificationSummary {
     }
     repositoryCheck.ifPresent(checkResult -> {
       levels.add("ASAMAN_REPOSITORY_" + checkResult.status().name());
-      GitRepositoryCheckSbomProperties.toProperties(checkResult)
+      GitComparisonResultSerializer.toProperties(checkResult)
           .forEach(predicate.putObject("urn:asaman:repository:1")::put);
     });
     predicate.put("slsaVersion", "1.2");

@@ -1,4 +1,4 @@
 /// Writes signed attestations and SBOMs, and checks the attestations of trusted builders.
 ///
-/// Start at [AttestationFolder].
+/// Start at [AttestationDirectory].
 package org.asaman.proof.evidence;

@@ -78,7 +78,7 @@ public final class BaselineLockFileReader {
     this.listener = listener;
   }
 
-  public BaselineLockFileDiff compare(
+  public LockFileChangeDetector compare(
       List<InterpreterFilteredRequirements> inputs, DiskCacheStore store) {
     List<DependencyToVerify> baselineDependencies = new ArrayList<>();
     Set<Release> releasesToRecheck = new HashSet<>();
@@ -101,10 +101,10 @@ public final class BaselineLockFileReader {
                 : readBaselineFromFile(input, snapshot.file());
         baselineDependencies.addAll(inputBaseline);
         baselineKeysByProject
-            .computeIfAbsent(projectKey(input), _ -> new HashSet<>())
+            .computeIfAbsent(computeProjectKey(input), _ -> new HashSet<>())
             .addAll(inputBaseline.stream().map(DependencyToVerify::allowedFilesKey).toList());
         if (inputBaseline.isEmpty()) {
-          dependenciesOnAllPlatforms(input)
+          listDependenciesOnAllPlatforms(input)
               .forEach(dependency -> releasesToRecheck.add(dependency.release()));
         }
       } catch (IOException e) {
@@ -114,29 +114,29 @@ public final class BaselineLockFileReader {
     // Recheck a dependency that is new to one project even if another project already had it. It
     // may have passed there only because that project accepted its findings.
     for (InterpreterFilteredRequirements input : inputs) {
-      dependenciesOnAllPlatforms(input)
+      listDependenciesOnAllPlatforms(input)
           .filter(dependency ->
               baselineKeysByProject.size() > 1
                   && !baselineKeysByProject
-                      .getOrDefault(projectKey(input), Set.of())
+                      .getOrDefault(computeProjectKey(input), Set.of())
                       .contains(dependency.allowedFilesKey()))
           .forEach(dependency -> releasesToRecheck.add(dependency.release()));
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
-    return new BaselineLockFileDiff(
+    return new LockFileChangeDetector(
         new SettingsLoosenedSinceBaseline(baseline.reference(), List.copyOf(loosenedSettings)),
         baselineDependencies,
         baselineLines,
         baselineDirectLines);
   }
 
-  private static Path projectKey(InterpreterFilteredRequirements input) {
+  private static Path computeProjectKey(InterpreterFilteredRequirements input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
 
-  private Stream<DependencyToVerify> dependenciesOnAllPlatforms(
+  private Stream<DependencyToVerify> listDependenciesOnAllPlatforms(
       InterpreterFilteredRequirements input) {
     List<RequirementLine> otherPlatformLines =
         otherPlatformReleases.isEmpty()
@@ -169,7 +169,7 @@ public final class BaselineLockFileReader {
     baselineDirectLines.addAll(baselineInput.lines());
     return checkIndexesUnchanged(
             input, listIndexOptions(baselineInput).toList(), listIndexOptions(input).toList())
-        ? dependenciesAllowingWheels(baselineInput).toList()
+        ? listDependenciesAllowingWheels(baselineInput).toList()
         : treatAllAsNew(input, "the indexes changed since " + baseline);
   }
 
@@ -222,7 +222,7 @@ public final class BaselineLockFileReader {
           .forEach(baselineDirectLines::add);
       return comparer.affectsAllPackages()
           ? treatAllAsNew(input, "the settings changed since " + baseline)
-          : dependenciesAllowingWheels(baselineInput)
+          : listDependenciesAllowingWheels(baselineInput)
               .filter(dependency -> !comparer.affects(dependency.release()))
               .toList();
     } catch (AsamanException e) {
@@ -293,7 +293,7 @@ public final class BaselineLockFileReader {
 
   /// Returns the dependencies that `no-binary` does not apply to. The wheels of `no-binary`
   /// dependencies were never verified.
-  private static Stream<DependencyToVerify> dependenciesAllowingWheels(
+  private static Stream<DependencyToVerify> listDependenciesAllowingWheels(
       InterpreterFilteredRequirements input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return listDependencies(input)

@@ -119,30 +119,30 @@ public record BaselineRevision(String reference, Map<String, String> environment
   /// commit. If the reference names a file, returns that file. Rejects an ambiguous reference.
   ///
   /// @param input the current lock file, with symbolic links in its directory resolved
-  /// @param scratch an empty directory for the extracted files
-  public FileSnapshot extractAtMergeBase(Path input, Path scratch, ProgressListener listener)
-      throws IOException {
+  /// @param scratchDirectory an empty directory for the extracted files
+  public FileSnapshot extractAtMergeBase(
+      Path input, Path scratchDirectory, ProgressListener listener) throws IOException {
     return extractSnapshot(
         input,
-        scratch,
+        scratchDirectory,
         listener,
         directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
   /// Returns `input` as it is in the commit that [#reference] names, rather than at that commit's
   /// merge base with `HEAD`.
-  public FileSnapshot extractAtRevision(Path input, Path scratch, ProgressListener listener)
-      throws IOException {
+  public FileSnapshot extractAtRevision(
+      Path input, Path scratchDirectory, ProgressListener listener) throws IOException {
     return extractSnapshot(
         input,
-        scratch,
+        scratchDirectory,
         listener,
         directory -> LocalGitRevision.resolve(directory, reference, environment));
   }
 
   private FileSnapshot extractSnapshot(
       Path input,
-      Path scratch,
+      Path scratchDirectory,
       ProgressListener listener,
       Function<Path, LocalGitRevision> revisionFinder)
       throws IOException {
@@ -152,12 +152,12 @@ public record BaselineRevision(String reference, Map<String, String> environment
     } catch (AsamanException e) {
       if (isFile()) {
         if (mayMeanRevision()) {
-          throw ambiguousReferenceError(
+          throw createAmbiguousReferenceError(
               "it is a file, but may mean a git revision that is missing from this clone",
               Hint.of("to use the revision, fetch it and delete the file"),
-              useFileHint());
+              createUseFileHint());
         }
-        return snapshotFromFile(Path.of(reference), input, scratch);
+        return createSnapshotFromFile(Path.of(reference), input, scratchDirectory);
       }
       throw new AsamanException(
           new Problem.Usage(
@@ -169,8 +169,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
     listener.note("comparing with commit " + revision.commit() + " (`--since " + reference + "`)");
     // An empty pyproject.toml stops the upward search for uv's settings. Otherwise the search could
     // reach the current project, if the cache directory is inside it.
-    Files.createFile(scratch.resolve("pyproject.toml"));
-    Path root = Files.createDirectory(scratch.resolve("repository"));
+    Files.createFile(scratchDirectory.resolve("pyproject.toml"));
+    Path root = Files.createDirectory(scratchDirectory.resolve("repository"));
     Path file =
         root.resolve(revision.findPathBeforeRename(revision.git().folder().relativize(input)));
     List<Path> files = new ArrayList<>(List.of(file));
@@ -208,32 +208,32 @@ public record BaselineRevision(String reference, Map<String, String> environment
         AmbiguousGitRevisionCheck.forRevision(reference)) {
       List<String> conflicts = ambiguityCheck.findConflicts(git);
       if (!conflicts.isEmpty()) {
-        throw ambiguousReferenceError(
+        throw createAmbiguousReferenceError(
             "it can mean " + String.join(" or ", conflicts),
             Hint.of("pass a full ref name or commit hash"),
             Hint.of("or delete the tag or branch that you do not mean"));
       }
     }
     if (isFile()) {
-      throw ambiguousReferenceError(
+      throw createAmbiguousReferenceError(
           "it is both a git revision and a file",
           Hint.of("to use the revision, pass a full ref name or commit hash"),
-          useFileHint());
+          createUseFileHint());
     }
   }
 
-  private AsamanException ambiguousReferenceError(String cause, Hint... hints) {
+  private AsamanException createAmbiguousReferenceError(String cause, Hint... hints) {
     return AsamanException.usage(
         Message.of("`--since " + reference + "` is ambiguous", hints).withCause(cause));
   }
 
-  private Hint useFileHint() {
+  private Hint createUseFileHint() {
     return Hint.of("to use the file, pass `--since ./" + reference + "`");
   }
 
   /// Uses an older copy of the input file as the baseline. A file such as `uv.lock.old` is copied
   /// to the name of `input`, because the name determines the lock format.
-  private FileSnapshot snapshotFromFile(Path baselineFile, Path input, Path scratch)
+  private FileSnapshot createSnapshotFromFile(Path baselineFile, Path input, Path scratchDirectory)
       throws IOException {
     throwUsageIf(
         Files.exists(input) && Files.isSameFile(baselineFile, input),
@@ -245,9 +245,10 @@ public record BaselineRevision(String reference, Map<String, String> environment
             && !reference.endsWith(".txt");
     return new FileSnapshot(
         needsLockFileName
-            ? Files.copy(baselineFile, scratch.resolve(String.valueOf(input.getFileName())))
+            ? Files.copy(
+                baselineFile, scratchDirectory.resolve(String.valueOf(input.getFileName())))
             : baselineFile,
-        scratch,
+        scratchDirectory,
         Optional.empty());
   }
 

@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 
 /// Finds every wheel of a dependency that the lock file allows and that an installer could pick.
 ///
@@ -37,16 +37,16 @@ import org.asaman.proof.result.VerificationCoverage;
 /// yanked files and `requires-python`.
 public record InstallableWheelFinder(
     DiskCacheStore store,
-    PackageIndexClient index,
+    PackageIndexClient indexClient,
     InstallableWheelNameMatcher nameMatcher,
     PublishedDistributionFetcher.WheelFilter wheelFilter,
     boolean includesAllPlatforms) {
   public InstallableWheelFinder(
       DiskCacheStore store,
-      PackageIndexClient index,
+      PackageIndexClient indexClient,
       PythonInterpreter python,
       PublishedDistributionFetcher.WheelFilter wheelFilter) {
-    this(store, index, python, wheelFilter, false);
+    this(store, indexClient, python, wheelFilter, false);
   }
 
   /// Creates a finder for the wheels that `python` can install.
@@ -54,11 +54,16 @@ public record InstallableWheelFinder(
   /// @param includesAllPlatforms true to also find wheels for other platforms and Python versions
   public InstallableWheelFinder(
       DiskCacheStore store,
-      PackageIndexClient index,
+      PackageIndexClient indexClient,
       PythonInterpreter python,
       PublishedDistributionFetcher.WheelFilter wheelFilter,
       boolean includesAllPlatforms) {
-    this(store, index, new InstallableWheelNameMatcher(python), wheelFilter, includesAllPlatforms);
+    this(
+        store,
+        indexClient,
+        new InstallableWheelNameMatcher(python),
+        wheelFilter,
+        includesAllPlatforms);
   }
 
   /// The wheels to verify for one dependency. If `wheels` and `missing` are both empty, an
@@ -67,7 +72,7 @@ public record InstallableWheelFinder(
   /// @param yanked the index's reason for each yanked wheel, keyed by file name
   public record WheelSelection(
       List<WheelToVerify.Published> wheels,
-      List<VerificationCoverage.SkippedItem> leftOut,
+      List<VerificationScope.SkippedItem> leftOut,
       List<UnavailableDistributionFile> missing,
       Map<String, String> yanked) {
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
@@ -78,8 +83,8 @@ public record InstallableWheelFinder(
                   leftOut.stream(),
                   wheels.stream()
                       .map(wheel ->
-                          new VerificationCoverage.SkippedItem(
-                              VerificationCoverage.SkipReason.NO_BINARY, wheel.filename())))
+                          new VerificationScope.SkippedItem(
+                              VerificationScope.SkipReason.NO_BINARY, wheel.filename())))
               .toList(),
           missing,
           Map.of());
@@ -92,21 +97,21 @@ public record InstallableWheelFinder(
   ///   nor the lock file lists files for the release
   public WheelSelection select(DependencyToVerify dependency) {
     Release release = dependency.release();
-    index.requireNotQuarantined(release.name());
+    indexClient.requireNotQuarantined(release.name());
     Optional<LockedPackageIndex> unconfiguredIndex =
         dependency.index().filter(lockedIndex -> !isConfigured(release.name(), lockedIndex));
-    List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(release.name());
+    List<DistributionFile> projectFiles = indexClient.listFilesFromAllIndexes(release.name());
     boolean isDescribedByLock = !dependency.files().isEmpty() || unconfiguredIndex.isPresent();
     List<DistributionFile> files =
         projectFiles.isEmpty() && isDescribedByLock
             ? List.of()
             : fillInHashes(filterByRelease(release, projectFiles), dependency);
-    LockHashesAgainstIndexCheck hashCheck =
-        LockHashesAgainstIndexCheck.check(
+    LockFileHashCheck hashCheck =
+        LockFileHashCheck.check(
             dependency, files, nameMatcher, unconfiguredIndex, includesAllPlatforms);
     boolean hasAllLockedFiles = hashCheck.unavailableFiles().isEmpty();
     List<DistributionFile> permittedWheels =
-        filterByLockedHashes(
+        preferFilesWithLockedHash(
             files.stream()
                 .filter(DistributionFile::isWheel)
                 .filter(file -> hasAllLockedFiles || file.hasAnyHash(dependency.hashes()))
@@ -121,7 +126,7 @@ public record InstallableWheelFinder(
         && candidateWheels.isEmpty()
         && files.stream().allMatch(DistributionFile::isWheel)) {
       List<SdistCandidate> _ =
-          new SdistFinder(index).findPinned(release.name(), release.version(), List.of());
+          new SdistFinder(indexClient).findPinned(release.name(), release.version(), List.of());
     }
     return new WheelSelection(
         validWheels.stream()
@@ -132,12 +137,12 @@ public record InstallableWheelFinder(
                 permittedWheels.stream()
                     .filter(wheel -> !candidateWheels.contains(wheel))
                     .map(wheel ->
-                        new VerificationCoverage.SkippedItem(
+                        new VerificationScope.SkippedItem(
                             nameMatcher.isVariant(wheel.filename())
-                                ? VerificationCoverage.SkipReason.VARIANT
+                                ? VerificationScope.SkipReason.VARIANT
                                 : includesAllPlatforms || nameMatcher.isInstallable(wheel)
-                                    ? VerificationCoverage.SkipReason.KIND
-                                    : VerificationCoverage.SkipReason.PLATFORM,
+                                    ? VerificationScope.SkipReason.KIND
+                                    : VerificationScope.SkipReason.PLATFORM,
                             wheel.filename())),
                 Stream.concat(
                     hashCheck.listSkippedFiles(release),
@@ -171,7 +176,7 @@ public record InstallableWheelFinder(
     Optional<Version> lastVersionWithSdist =
         sdistSha256.isPresent()
             ? Optional.empty()
-            : new PublishedDistributionFetcher(store, index)
+            : new PublishedDistributionFetcher(store, indexClient)
                 .findLastVersionWithSdistBefore(release);
     return new WheelToVerify.Published(
         wheel.filename(),
@@ -183,7 +188,7 @@ public record InstallableWheelFinder(
 
   /// Returns the locked sdists that none of `wheels` is compared with. They are reported as
   /// unverified, because an installer may build any locked sdist when no wheel is compatible.
-  private static Stream<VerificationCoverage.SkippedItem> findUncomparedSdists(
+  private static Stream<VerificationScope.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
     Set<DistributionFile> comparedSdists =
         wheels.stream()
@@ -197,8 +202,7 @@ public record InstallableWheelFinder(
             SdistCandidate.of(file, dependency.release().name()).isPresent()
                 && comparedSdists.stream().noneMatch(sdist -> sdist.sha256().equals(file.sha256())))
         .map(file ->
-            new VerificationCoverage.SkippedItem(
-                VerificationCoverage.SkipReason.SDIST, file.filename()));
+            new VerificationScope.SkippedItem(VerificationScope.SkipReason.SDIST, file.filename()));
   }
 
   public boolean isForOtherPlatform(WheelToVerify.Published wheel) {
@@ -206,7 +210,8 @@ public record InstallableWheelFinder(
   }
 
   private boolean isConfigured(ProjectName project, LockedPackageIndex lockedIndex) {
-    return lockedIndex.address().isEmpty() || index.hasIndexAt(project, lockedIndex.toString());
+    return lockedIndex.address().isEmpty()
+        || indexClient.hasIndexAt(project, lockedIndex.toString());
   }
 
   private static Optional<Instant> findLockedUploadTime(
@@ -232,7 +237,7 @@ public record InstallableWheelFinder(
             ? withComputedHashes(file, dependency)
             : file);
     List<Hash> unmatchedHashes =
-        new ArrayList<>(LockHashesAgainstIndexCheck.findUnmatchedHashes(dependency, files));
+        new ArrayList<>(LockFileHashCheck.findUnmatchedHashes(dependency, files));
     for (int i = 0; i < files.size() && !unmatchedHashes.isEmpty(); i++) {
       if (files.get(i).mayHaveAnyHash(unmatchedHashes)) {
         files.set(i, withComputedHashes(files.get(i), dependency));
@@ -248,13 +253,13 @@ public record InstallableWheelFinder(
   public List<DistributionFile> listInstallableFiles(DependencyToVerify dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
-        filterByRelease(release, index.listFiles(release.name())).stream()
+        filterByRelease(release, indexClient.listFiles(release.name())).stream()
             .filter(file -> !file.isWheel() || nameMatcher.isInstallable(file))
             .map(file ->
                 dependency.listedAt().isPresent() ? withComputedHashes(file, dependency) : file)
             .toList();
     List<DistributionFile> wheels =
-        filterByLockedHashes(
+        preferFilesWithLockedHash(
             files.stream().filter(nameMatcher::isInstallable).toList(), dependency);
     return wheels.isEmpty() ? findSdist(release, files, dependency).stream().toList() : wheels;
   }
@@ -279,7 +284,7 @@ public record InstallableWheelFinder(
 
   /// Returns the files that have one of the dependency's locked hashes. Returns all files if none
   /// matches, as happens for wheels when only the sdist's hash is locked.
-  private static List<DistributionFile> filterByLockedHashes(
+  private static List<DistributionFile> preferFilesWithLockedHash(
       List<DistributionFile> files, DependencyToVerify dependency) {
     List<DistributionFile> matchingFiles =
         files.stream().filter(file -> file.hasAnyHash(dependency.hashes())).toList();
@@ -308,7 +313,8 @@ public record InstallableWheelFinder(
   /// and then one with exactly the release's version.
   private static Optional<DistributionFile> findSdist(
       Release release, List<DistributionFile> files, DependencyToVerify dependency) {
-    return filterByLockedHashes(files.stream().filter(file -> !file.isWheel()).toList(), dependency)
+    return preferFilesWithLockedHash(
+            files.stream().filter(file -> !file.isWheel()).toList(), dependency)
         .stream()
         .flatMap(file -> SdistCandidate.of(file, release.name()).stream())
         .min(
@@ -323,7 +329,7 @@ public record InstallableWheelFinder(
   }
 
   private String resolveSha256(DistributionFile file) {
-    return file.sha256().orElseGet(() -> index.download(file, List.of(), store).hash());
+    return file.sha256().orElseGet(() -> indexClient.download(file, List.of(), store).hash());
   }
 
   /// Downloads the file and returns it with the hashes of its content added. Skips the download if
@@ -345,7 +351,7 @@ public record InstallableWheelFinder(
             == 1) {
       return file;
     }
-    Path content = store.verifiedPath(index.download(file, List.of(), store));
+    Path content = store.verifiedPath(indexClient.download(file, List.of(), store));
     file.hashes()
         .forEach(indexHash -> FileHasher.verify(file.filename(), content, List.of(indexHash)));
     DistributionFile hashedFile = file;

@@ -34,18 +34,18 @@ final class OtherPlatformRequirementFinder {
     AsamanException.throwIfAny(problems);
     Set<List<?>> currentPlatformKeys =
         input.lines().stream()
-            .map(OtherPlatformRequirementFinder::identityKey)
+            .map(OtherPlatformRequirementFinder::createComparisonKey)
             .collect(Collectors.toSet());
     return file.lines().stream()
         .filter(line ->
             !(line.target() instanceof RequirementTarget.WorkspaceProject)
                 && line.appliesTo(Marker.ANY_PLATFORM))
         .flatMap(line -> applyEachConstraint(line, file))
-        .filter(line -> !currentPlatformKeys.contains(identityKey(line)))
+        .filter(line -> !currentPlatformKeys.contains(createComparisonKey(line)))
         .toList();
   }
 
-  private static List<?> identityKey(RequirementLine line) {
+  private static List<?> createComparisonKey(RequirementLine line) {
     return List.of(
         line.origin(),
         line.target().name(),

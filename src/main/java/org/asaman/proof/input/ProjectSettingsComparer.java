@@ -55,7 +55,7 @@ final class ProjectSettingsComparer {
     this.settingsFile = settingsFile;
     this.toWorkingTreePaths = toWorkingTreePaths;
     packagesWithRevokedAcceptance =
-        acceptedFindingsOnlyIn(baselineConfig.verify(), currentConfig.verify())
+        findAcceptedFindingsOnlyIn(baselineConfig.verify(), currentConfig.verify())
             .map(AcceptedFinding::name)
             .collect(Collectors.toSet());
     compareVerifySettings(baselineConfig.verify(), currentConfig.verify());
@@ -85,11 +85,11 @@ final class ProjectSettingsComparer {
             .repository()
             .hosts()
             .containsAll(baselineConfig.verify().repository().hosts())
-        || !trustedBuildersOf(currentConfig).containsAll(baselineBuilders())
-        || !fileSelectionOptions(baselineConfig)
+        || !trustedBuildersOf(currentConfig).containsAll(listBaselineBuilders())
+        || !findFileSelectionOptions(baselineConfig)
             .map(toWorkingTreePaths)
             .toList()
-            .equals(fileSelectionOptions(currentConfig).toList());
+            .equals(findFileSelectionOptions(currentConfig).toList());
   }
 
   /// Returns true if the release must be verified again: its repository or build settings changed,
@@ -115,7 +115,7 @@ final class ProjectSettingsComparer {
 
   /// Returns the findings that `settings` accepts and `otherSettings` does not. Entries that differ
   /// only in their `reason` text count as equal.
-  private static Stream<AcceptedFinding> acceptedFindingsOnlyIn(
+  private static Stream<AcceptedFinding> findAcceptedFindingsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
     Function<AcceptedFinding, List<?>> toKey =
         finding -> List.of(finding.name(), finding.check(), finding.subject(), finding.seenIn());
@@ -147,7 +147,7 @@ final class ProjectSettingsComparer {
                                 entry.paths().isEmpty() ? "any file" : entry.paths().toString()),
                         entry.reason())));
     String acceptedFindingsPath = AcceptedFindingsFile.pathFor(Path.of(settingsFile)).toString();
-    acceptedFindingsOnlyIn(newSettings, oldSettings)
+    findAcceptedFindingsOnlyIn(newSettings, oldSettings)
         .collect(
             Collectors.groupingBy(
                 finding -> List.of(finding.name().value(), finding.reason()),
@@ -233,7 +233,7 @@ final class ProjectSettingsComparer {
       recordLoosenedSetting(Kind.QUORUM, "", quorumOf(baselineConfig), quorumOf(currentConfig));
     }
     Map<String, TrustedBuildersConfig.TrustedBuilder> oldBuildersByName = new TreeMap<>();
-    baselineBuilders().forEach(builder -> oldBuildersByName.put(builder.name(), builder));
+    listBaselineBuilders().forEach(builder -> oldBuildersByName.put(builder.name(), builder));
     for (TrustedBuildersConfig.TrustedBuilder newBuilder : trustedBuildersOf(currentConfig)) {
       TrustedBuildersConfig.TrustedBuilder oldBuilder = oldBuildersByName.remove(newBuilder.name());
       if (oldBuilder == null) {
@@ -313,7 +313,7 @@ final class ProjectSettingsComparer {
             kind, settingsFile, subject, oldValue.toString(), newValue.toString()));
   }
 
-  private List<TrustedBuildersConfig.TrustedBuilder> baselineBuilders() {
+  private List<TrustedBuildersConfig.TrustedBuilder> listBaselineBuilders() {
     return trustedBuildersOf(baselineConfig).stream()
         .map(builder ->
             new TrustedBuildersConfig.TrustedBuilder(
@@ -344,7 +344,7 @@ final class ProjectSettingsComparer {
         .orElse(WheelMatchLevel.COMPILED);
   }
 
-  private static Stream<String> fileSelectionOptions(ProjectConfig config) {
+  private static Stream<String> findFileSelectionOptions(ProjectConfig config) {
     return config.options().stream()
         .filter(option -> FILE_SELECTION_OPTION.matcher(option).lookingAt());
   }

@@ -84,8 +84,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
               .sdist()
               .map(sdist ->
                   new WheelAndSdist(
-                      Optional.of(
-                          UnpublishedWheelSdistFinder.importLocalFile(onDisk.path(), store)),
+                      Optional.of(UnpublishedSdistFinder.importLocalFile(onDisk.path(), store)),
                       sdist,
                       false))
               .orElseGet(() -> findByWheelName(onDisk.name()));

@@ -21,8 +21,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.ResultAndFindingFormatter;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Collects the packages and files that an installer may install but that verification skipped,
@@ -71,21 +71,21 @@ public record SkippedRequirementCollector(
   /// unlisted dependencies.
   ///
   /// @param skippedFiles the files that were skipped within the verified releases
-  public VerificationCoverage reportCoverage(
-      List<WheelVerificationResult> results, List<VerificationCoverage.SkippedItem> skippedFiles) {
+  public VerificationScope reportCoverage(
+      List<WheelVerificationResult> results, List<VerificationScope.SkippedItem> skippedFiles) {
     List<DistributionFileId> artifacts =
         results.stream().map(WheelVerificationResult::artifact).toList();
-    Set<VerificationCoverage.SkippedItem> skippedEntries = new LinkedHashSet<>(skippedFiles);
+    Set<VerificationScope.SkippedItem> skippedEntries = new LinkedHashSet<>(skippedFiles);
     warnOfUnmatchedHashes(skippedEntries);
     Set<String> skippedGroups = new TreeSet<>();
     for (InterpreterFilteredRequirements input : inputs) {
       SkippedDependencyReport omissions = input.omissions();
       skippedEntries.addAll(
-          toSkippedEntries(VerificationCoverage.SkipReason.MARKER, omissions.byMarker()));
+          toSkippedEntries(VerificationScope.SkipReason.MARKER, omissions.byMarker()));
       skippedEntries.addAll(
-          toSkippedEntries(VerificationCoverage.SkipReason.GROUP, omissions.byGroup()));
+          toSkippedEntries(VerificationScope.SkipReason.GROUP, omissions.byGroup()));
       skippedEntries.addAll(
-          toSkippedEntries(VerificationCoverage.SkipReason.EXTRA, omissions.byExtra()));
+          toSkippedEntries(VerificationScope.SkipReason.EXTRA, omissions.byExtra()));
       skippedGroups.addAll(omissions.unselectedGroups());
       if (!omissions.unselectedGroups().isEmpty()) {
         warnOfSkippedGroups(input.path(), omissions);
@@ -93,16 +93,16 @@ public record SkippedRequirementCollector(
     }
     skippedEntries.addAll(
         toSkippedEntries(
-            VerificationCoverage.SkipReason.UNLISTED, reportUnlistedDependencies(artifacts)));
+            VerificationScope.SkipReason.UNLISTED, reportUnlistedDependencies(artifacts)));
     Set<String> verifiedNames =
         artifacts.stream().map(DistributionFileId::displayName).collect(Collectors.toSet());
     skippedEntries.removeIf(entry -> verifiedNames.contains(entry.name()));
     skippedFiles.stream()
-        .filter(entry -> entry.reason() == VerificationCoverage.SkipReason.UNCHANGED)
+        .filter(entry -> entry.reason() == VerificationScope.SkipReason.UNCHANGED)
         .forEach(entry ->
             skippedEntries.remove(
-                new VerificationCoverage.SkippedItem(
-                    VerificationCoverage.SkipReason.MARKER, entry.name())));
+                new VerificationScope.SkippedItem(
+                    VerificationScope.SkipReason.MARKER, entry.name())));
     List<String> workspaceProjects = listWorkspaceProjects();
     boolean hasNoDependencies =
         results.isEmpty()
@@ -120,23 +120,23 @@ public record SkippedRequirementCollector(
           Hint.of("list them with `uv export` or `pip-compile`, and verify that file"));
     }
     skippedEntries.addAll(
-        toSkippedEntries(VerificationCoverage.SkipReason.OWN_PROJECT, workspaceProjects));
-    return new VerificationCoverage(
+        toSkippedEntries(VerificationScope.SkipReason.OWN_PROJECT, workspaceProjects));
+    return new VerificationScope(
         Optional.of(python.version()),
         List.copyOf(skippedEntries),
         List.copyOf(skippedGroups),
         hasNoDependencies && isFullyResolved && !areUnexpectedlyEmpty(inputs));
   }
 
-  private static List<VerificationCoverage.SkippedItem> toSkippedEntries(
-      VerificationCoverage.SkipReason reason, List<String> names) {
-    return names.stream().map(name -> new VerificationCoverage.SkippedItem(reason, name)).toList();
+  private static List<VerificationScope.SkippedItem> toSkippedEntries(
+      VerificationScope.SkipReason reason, List<String> names) {
+    return names.stream().map(name -> new VerificationScope.SkippedItem(reason, name)).toList();
   }
 
-  private void warnOfUnmatchedHashes(Set<VerificationCoverage.SkippedItem> skippedEntries) {
-    List<VerificationCoverage.SkippedItem> hashes =
+  private void warnOfUnmatchedHashes(Set<VerificationScope.SkippedItem> skippedEntries) {
+    List<VerificationScope.SkippedItem> hashes =
         skippedEntries.stream()
-            .filter(entry -> entry.reason() == VerificationCoverage.SkipReason.HASH)
+            .filter(entry -> entry.reason() == VerificationScope.SkipReason.HASH)
             .toList();
     if (!hashes.isEmpty()) {
       listener.warn(
@@ -144,7 +144,7 @@ public record SkippedRequirementCollector(
               .withCause("no configured index has a file with these hashes")
               .withDetail(
                   hashes.getFirst().name()
-                      + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1))
+                      + VerificationMessageFormatter.formatMoreFilesSuffix(hashes.size() - 1))
               .withHints(
                   Hint.of("if you also install from another index, pass `--extra-index-url`")));
     }

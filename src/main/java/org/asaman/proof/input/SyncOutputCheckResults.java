@@ -1,7 +1,7 @@
 package org.asaman.proof.input;
 
 import java.util.List;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of inspecting the output directories of `asaman sync`, as `asaman verify wheels`
@@ -13,4 +13,4 @@ import org.asaman.proof.result.WheelVerificationResult;
 public record SyncOutputCheckResults(
     List<SyncedWheelsToVerify> wheels,
     List<WheelVerificationResult> fileFailures,
-    VerificationCoverage coverage) {}
+    VerificationScope coverage) {}

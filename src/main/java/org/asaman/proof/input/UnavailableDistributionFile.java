@@ -11,9 +11,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.ResultAndFindingFormatter;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// A file that an installer could install but asaman cannot verify. Either no configured index has
@@ -42,7 +42,7 @@ public record UnavailableDistributionFile(
             .toList();
     return WheelVerificationResult.of(
         artifact,
-        WheelToSdistStageResult.ofFailure(
+        WheelToSdistComparisonResult.ofFailure(
             WheelMatchLevel.UNKNOWN,
             describe(),
             List.of(
@@ -64,7 +64,7 @@ public record UnavailableDistributionFile(
         filename.isEmpty()
             ? "a file with "
                 + hashes.getFirst()
-                + ResultAndFindingFormatter.formatMoreFilesSuffix(hashes.size() - 1)
+                + VerificationMessageFormatter.formatMoreFilesSuffix(hashes.size() - 1)
             : filename;
     String summary = "no configured index has " + fileDescription;
     return origin

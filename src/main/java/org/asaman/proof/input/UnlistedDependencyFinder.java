@@ -100,7 +100,7 @@ public record UnlistedDependencyFinder(
   /// Returns an empty string if the wheel is not cached and `mayDownload` is false.
   private String readRequiresDist(DistributionFileId wheel, boolean mayDownload) {
     DiskCacheStore store = fetcher.store();
-    Optional<String> cachedText = store.findText(cacheKey(wheel.sha256()));
+    Optional<String> cachedText = store.findText(computeCacheKey(wheel.sha256()));
     if (cachedText.isPresent()) {
       return cachedText.get();
     }
@@ -114,7 +114,7 @@ public record UnlistedDependencyFinder(
         store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(wheelDigest)));
   }
 
-  private static Digest cacheKey(String sha256) {
+  private static Digest computeCacheKey(String sha256) {
     return Digest.ofUtf8("Requires-Dist of " + sha256);
   }
 
@@ -126,7 +126,7 @@ public record UnlistedDependencyFinder(
         metadata.values("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
-    store.putValue(cacheKey(sha256), text);
+    store.putValue(computeCacheKey(sha256), text);
     return text;
   }
 }

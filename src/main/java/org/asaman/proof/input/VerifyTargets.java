@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The files, packages and environments that the user asked to verify. [VerifyTargetsParser]
@@ -48,7 +48,7 @@ public record VerifyTargets(
     List<WheelWithBuildRecord> wheelsWithRecords,
     List<VirtualEnvironment> environments,
     List<WheelVerificationResult> unverifiableResults,
-    List<VerificationCoverage.SkippedItem> skippedPackages,
+    List<VerificationScope.SkippedItem> skippedPackages,
     Optional<BaselineRevision> baseline,
     ResolvedInputs resolvedInputs) {
 
@@ -65,7 +65,7 @@ public record VerifyTargets(
       Set<ProjectName> noBinaryProjects,
       Map<Path, Map<String, List<RequirementLine>>> requirementsByFile,
       Set<Path> readFiles,
-      Optional<BaselineLockFileDiff> baselineDiff) {
+      Optional<LockFileChangeDetector> baselineDiff) {
     static final ResolvedInputs NONE =
         new ResolvedInputs(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
 
@@ -207,7 +207,7 @@ public record VerifyTargets(
                 .orElse(true));
   }
 
-  public Optional<BaselineLockFileDiff> baselineDiff() {
+  public Optional<LockFileChangeDetector> baselineDiff() {
     return resolvedInputs.baselineDiff();
   }
 

@@ -30,7 +30,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
@@ -53,7 +53,7 @@ public final class VerifyTargetsParser {
   private final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
   private final List<VirtualEnvironment> environments = new ArrayList<>();
   private final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
-  private final List<VerificationCoverage.SkippedItem> skippedPackages = new ArrayList<>();
+  private final List<VerificationScope.SkippedItem> skippedPackages = new ArrayList<>();
 
   private VerifyTargetsParser() {}
 
@@ -120,8 +120,8 @@ public final class VerifyTargetsParser {
     for (Release workspaceRelease : environment.firstPartyReleases()) {
       nonIndexReleases.remove(workspaceRelease);
       skippedPackages.add(
-          new VerificationCoverage.SkippedItem(
-              VerificationCoverage.SkipReason.OWN_PROJECT, workspaceRelease.displayName()));
+          new VerificationScope.SkippedItem(
+              VerificationScope.SkipReason.OWN_PROJECT, workspaceRelease.displayName()));
     }
     nonIndexReleases.forEach(release ->
         unverifiableResults.add(
@@ -239,7 +239,7 @@ public final class VerifyTargetsParser {
     if (wheelsWithRecords.stream()
         .anyMatch(otherWheel ->
             otherWheel.release().equals(wheel.release())
-                && pythonMinorVersion(otherWheel).equals(pythonMinorVersion(wheel)))) {
+                && readPythonMinorVersion(otherWheel).equals(readPythonMinorVersion(wheel)))) {
       throw AsamanException.badFile(
           path,
           "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
@@ -248,7 +248,7 @@ public final class VerifyTargetsParser {
     wheelsWithRecords.add(wheel);
   }
 
-  private static String pythonMinorVersion(WheelWithBuildRecord wheel) {
+  private static String readPythonMinorVersion(WheelWithBuildRecord wheel) {
     return new PythonVersionName(
             wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
         .minor();

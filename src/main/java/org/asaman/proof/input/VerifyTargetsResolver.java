@@ -31,7 +31,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Expands the lock files and project names in [VerifyTargets] into the releases to verify.
@@ -40,14 +40,14 @@ public final class VerifyTargetsResolver {
   private final List<DependencyToVerify> dependencies;
   private final List<WheelToVerify> wheelsAndRecipes;
   private final List<WheelVerificationResult> unverifiableResults;
-  private final List<VerificationCoverage.SkippedItem> skippedPackages;
+  private final List<VerificationScope.SkippedItem> skippedPackages;
   private final Set<Release> otherPlatformReleases = new HashSet<>();
   private final Set<ProjectName> noBinaryProjects = new HashSet<>();
   private final Map<WheelVerificationResult, RequirementLine> linesByUnverifiableResult =
       new HashMap<>();
   private final Map<Path, Map<String, List<RequirementLine>>> requirementsByFile = new HashMap<>();
   private final Set<Path> readFiles = new HashSet<>();
-  private Optional<BaselineLockFileDiff> baselineDiff = Optional.empty();
+  private Optional<LockFileChangeDetector> baselineDiff = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
     this.targets = targets;
@@ -82,8 +82,8 @@ public final class VerifyTargetsResolver {
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
       dependencies.add(DependencyToVerify.of(release));
     }
-    UnpublishedWheelSdistFinder sdistFinder =
-        new UnpublishedWheelSdistFinder(session.index(), session.rebuilders().getFirst().store());
+    UnpublishedSdistFinder sdistFinder =
+        new UnpublishedSdistFinder(session.index(), session.rebuilders().getFirst().store());
     wheelsAndRecipes.replaceAll(target ->
         target instanceof WheelToVerify.OnDisk wheel
                 && VerifyTargets.isDistDirectory(wheel.path().resolveSibling(""))
@@ -184,14 +184,14 @@ public final class VerifyTargetsResolver {
       if (baselineDiff.filter(diff -> diff.isUnchanged(line)).isPresent()
           && unverifiableResults.removeIf(result::equals)) {
         skippedPackages.add(
-            new VerificationCoverage.SkippedItem(
-                VerificationCoverage.SkipReason.UNCHANGED, result.artifact().displayName()));
+            new VerificationScope.SkippedItem(
+                VerificationScope.SkipReason.UNCHANGED, result.artifact().displayName()));
       }
     });
     unchangedDependencies.forEach(dependency ->
         skippedPackages.add(
-            new VerificationCoverage.SkippedItem(
-                VerificationCoverage.SkipReason.UNCHANGED, dependency.release().displayName())));
+            new VerificationScope.SkippedItem(
+                VerificationScope.SkipReason.UNCHANGED, dependency.release().displayName())));
   }
 
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {

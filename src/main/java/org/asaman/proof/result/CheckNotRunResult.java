@@ -12,7 +12,7 @@ public record CheckNotRunResult(
     List<String> remarks,
     List<VerificationFinding> findings,
     Optional<Message> explanation)
-    implements WheelToSdistStageResult, SdistToCommitStageResult {
+    implements WheelToSdistComparisonResult, SdistToCommitComparisonResult {
   public CheckNotRunResult(
       String summary,
       List<MismatchOrFailureCause> causes,

@@ -22,7 +22,7 @@ public record GitRepositoryCheckResult(
     List<VerificationFinding> findings,
     List<String> remarks,
     Optional<ComparedFile> comparedFile)
-    implements SdistToCommitStageResult {
+    implements SdistToCommitComparisonResult {
   /// The sdist or wheel that was compared with the commit.
   public record ComparedFile(String filename, String sha256) {}
 
@@ -237,8 +237,8 @@ public record GitRepositoryCheckResult(
                 .map(finding ->
                     finding.path()
                         + " "
-                        + ResultAndFindingFormatter.describeFinding(finding)
-                        + ResultAndFindingFormatter.formatMoreFilesSuffix(
+                        + VerificationMessageFormatter.describeFinding(finding)
+                        + VerificationMessageFormatter.formatMoreFilesSuffix(
                             blockingFindings.size() - 1)))
         .collect(Collectors.joining("; "));
   }

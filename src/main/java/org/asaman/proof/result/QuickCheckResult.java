@@ -17,7 +17,7 @@ public record QuickCheckResult(
     boolean hasMachineCode,
     boolean hasDynamicFileList,
     Optional<String> buildHook)
-    implements WheelToSdistStageResult {
+    implements WheelToSdistComparisonResult {
   public QuickCheckResult(
       List<VerificationFinding> findings,
       List<WheelMemberSource> memberSources,
@@ -53,7 +53,7 @@ public record QuickCheckResult(
   public String summary() {
     return isExplainedBySdist()
         ? ""
-        : ResultAndFindingFormatter.summarizeWorstFinding(findingsWithoutNotes());
+        : VerificationMessageFormatter.summarizeWorstFinding(findingsWithoutNotes());
   }
 
   @Override

@@ -19,7 +19,7 @@ public record RebuildCheckResult(
     List<String> remarks,
     List<VerificationFinding> findings,
     Optional<Message> explanation)
-    implements WheelToSdistStageResult {
+    implements WheelToSdistComparisonResult {
   public RebuildCheckResult(
       WheelMatchLevel matchLevel,
       String summary,
@@ -47,7 +47,7 @@ public record RebuildCheckResult(
       List<VerificationFinding> findings) {
     return new RebuildCheckResult(
         WheelMatchLevel.MATCH,
-        ResultAndFindingFormatter.TIMESTAMPS_COPIED_SUMMARY,
+        VerificationMessageFormatter.TIMESTAMPS_COPIED_SUMMARY,
         true,
         false,
         causes,

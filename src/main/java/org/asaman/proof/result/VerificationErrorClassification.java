@@ -88,7 +88,7 @@ public record VerificationErrorClassification(
         isIntegrityFailure ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
     return WheelVerificationResult.of(
             DistributionFileId.of(release),
-            WheelToSdistStageResult.ofFailure(matchLevel, message, List.of(cause), remarks))
+            WheelToSdistComparisonResult.ofFailure(matchLevel, message, List.of(cause), remarks))
         .withPublicationStatus(
             isIntegrityFailure
                 ? WheelPublicationInfo.Status.ALTERED

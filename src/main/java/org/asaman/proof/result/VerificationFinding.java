@@ -8,7 +8,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.proof.result.ArchiveDifference.Kind;
 
 /// A difference between a published file and its reference: the rebuilt wheel, the sdist or the
-/// commit. [ResultAndFindingFormatter] formats findings for display.
+/// commit. [VerificationMessageFormatter] formats findings for display.
 ///
 /// @param category the severity, which defaults to the category of `type`
 /// @param path the path of the file; empty if the finding concerns the whole archive

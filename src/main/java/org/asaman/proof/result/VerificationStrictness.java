@@ -22,7 +22,8 @@ public enum VerificationStrictness {
 
   /// Returns `DIFFERS` if the wheel has informational notes and this strictness treats notes as
   /// failures. Otherwise returns `levelIgnoringNotes`.
-  public WheelMatchLevel effectiveMatchLevel(WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
+  public WheelMatchLevel computeEffectiveMatchLevel(
+      WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
     return hasNotes && this != DEFAULT ? WheelMatchLevel.DIFFERS : levelIgnoringNotes;
   }
 
@@ -33,20 +34,20 @@ public enum VerificationStrictness {
         this == DEFAULT
             ? originalResult
             : originalResult.mapFindings(VerificationStrictness::escalateNotes);
-    WheelToSdistStageResult stageResult = escalatedResult.wheelComparison();
+    WheelToSdistComparisonResult comparison = escalatedResult.wheelComparison();
     WheelMatchLevel matchLevel =
-        effectiveMatchLevel(stageResult.matchLevel(), stageResult.passesWithNotes());
-    return matchLevel == stageResult.matchLevel()
+        computeEffectiveMatchLevel(comparison.matchLevel(), comparison.passesWithNotes());
+    return matchLevel == comparison.matchLevel()
         ? escalatedResult
         : escalatedResult.withWheelComparison(
-            WheelToSdistStageResult.of(
+            WheelToSdistComparisonResult.of(
                 matchLevel,
-                stageResult.findings().isEmpty()
-                    ? stageResult.summary()
-                    : ResultAndFindingFormatter.summarizeWorstFinding(stageResult.findings()),
-                stageResult.causes(),
-                stageResult.remarks(),
-                stageResult.findings()));
+                comparison.findings().isEmpty()
+                    ? comparison.summary()
+                    : VerificationMessageFormatter.summarizeWorstFinding(comparison.findings()),
+                comparison.causes(),
+                comparison.remarks(),
+                comparison.findings()));
   }
 
   private static List<VerificationFinding> escalateNotes(List<VerificationFinding> findings) {
@@ -58,9 +59,9 @@ public enum VerificationStrictness {
             .toList();
   }
 
-  public boolean rejectsMachineCodeProof(WheelToSdistStageResult stageResult) {
+  public boolean rejectsMachineCodeProof(WheelToSdistComparisonResult comparison) {
     return this == STRICT
-        && stageResult.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+        && comparison.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
   }
 
   /// Returns true if results produced with the given [FindingType#RULES_VERSION] are recent enough

@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// The combined results of all checks on one wheel.
 ///
@@ -21,15 +21,15 @@ import org.asaman.proof.result.recipe.UsedRebuildInputs;
 /// @param requirementLocation the line of the lock or requirements file that lists the wheel
 public record WheelVerificationResult(
     DistributionFileId artifact,
-    WheelToSdistStageResult wheelComparison,
-    SdistToCommitStageResult commitComparison,
+    WheelToSdistComparisonResult wheelComparison,
+    SdistToCommitComparisonResult commitComparison,
     Optional<QuickCheckResult> quickCheck,
     LocalRebuildSummary localRebuild,
     WheelPublicationInfo publication,
-    Optional<TrustedBuilderVotes> votes,
+    Optional<TrustedBuilderResults> builderResults,
     Optional<LineLocation> requirementLocation) {
   public static WheelVerificationResult of(
-      DistributionFileId artifact, WheelToSdistStageResult wheelComparison) {
+      DistributionFileId artifact, WheelToSdistComparisonResult wheelComparison) {
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
@@ -48,7 +48,7 @@ public record WheelVerificationResult(
   }
 
   public static WheelVerificationResult unknown(DistributionFileId artifact, Message reason) {
-    return of(artifact, WheelToSdistStageResult.ofFailure(WheelMatchLevel.UNKNOWN, reason));
+    return of(artifact, WheelToSdistComparisonResult.ofFailure(WheelMatchLevel.UNKNOWN, reason));
   }
 
   /// Creates an `UNKNOWN` result for a dependency that comes from a repository, URL or path instead
@@ -91,7 +91,7 @@ public record WheelVerificationResult(
 
   /// Returns [#wheelComparison], falling back to the quick check result if the wheel could not be
   /// rebuilt.
-  public WheelToSdistStageResult effectiveWheelComparison() {
+  public WheelToSdistComparisonResult effectiveWheelComparison() {
     return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
         ? quickCheck.get()
         : wheelComparison;
@@ -129,8 +129,8 @@ public record WheelVerificationResult(
       return this;
     }
     String summary =
-        ResultAndFindingFormatter.addNotesPrefix(
-            wheelComparison.passesWithNotes(), ResultAndFindingFormatter.OTHER_COMPILER_SUMMARY);
+        VerificationMessageFormatter.addNotesPrefix(
+            wheelComparison.passesWithNotes(), VerificationMessageFormatter.OTHER_COMPILER_SUMMARY);
     List<VerificationFinding> findings =
         wheelComparison.findings().stream()
             .map(VerificationFinding::withoutMachineCodeProof)
@@ -162,15 +162,16 @@ public record WheelVerificationResult(
   }
 
   /// Returns a copy with the given votes of trusted builders, plus one vote for the local rebuild.
-  public WheelVerificationResult withVotesIncludingLocal(TrustedBuilderVotes builderVotes) {
-    return withVotes(builderVotes.withLocalVote(matchLevel(), summary()));
+  public WheelVerificationResult withBuilderAndLocalResults(
+      TrustedBuilderResults otherBuilderResults) {
+    return withBuilderResults(otherBuilderResults.withLocalResult(matchLevel(), summary()));
   }
 
   public WheelVerificationResult withPublicationStatus(WheelPublicationInfo.Status status) {
     return withPublication(publication.withStatus(status));
   }
 
-  public WheelVerificationResult withWheelComparison(WheelToSdistStageResult newComparison) {
+  public WheelVerificationResult withWheelComparison(WheelToSdistComparisonResult newComparison) {
     return new WheelVerificationResult(
         artifact,
         newComparison,
@@ -178,7 +179,7 @@ public record WheelVerificationResult(
         quickCheck,
         localRebuild,
         publication,
-        votes,
+        builderResults,
         requirementLocation);
   }
 
@@ -190,7 +191,7 @@ public record WheelVerificationResult(
         quickCheck,
         newRebuild,
         publication,
-        votes,
+        builderResults,
         requirementLocation);
   }
 
@@ -202,11 +203,11 @@ public record WheelVerificationResult(
         quickCheck,
         localRebuild,
         newPublication,
-        votes,
+        builderResults,
         requirementLocation);
   }
 
-  public WheelVerificationResult withVotes(TrustedBuilderVotes newVotes) {
+  public WheelVerificationResult withBuilderResults(TrustedBuilderResults newBuilderResults) {
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
@@ -214,11 +215,11 @@ public record WheelVerificationResult(
         quickCheck,
         localRebuild,
         publication,
-        Optional.of(newVotes),
+        Optional.of(newBuilderResults),
         requirementLocation);
   }
 
-  public WheelVerificationResult withCommitComparison(SdistToCommitStageResult newComparison) {
+  public WheelVerificationResult withCommitComparison(SdistToCommitComparisonResult newComparison) {
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
@@ -226,7 +227,7 @@ public record WheelVerificationResult(
         quickCheck,
         localRebuild,
         publication,
-        votes,
+        builderResults,
         requirementLocation);
   }
 
@@ -238,7 +239,7 @@ public record WheelVerificationResult(
         newQuickCheck,
         localRebuild,
         publication,
-        votes,
+        builderResults,
         requirementLocation);
   }
 
@@ -250,20 +251,20 @@ public record WheelVerificationResult(
         quickCheck,
         localRebuild,
         publication,
-        votes,
+        builderResults,
         location);
   }
 
   /// Returns true if the inputs for verifying this wheel came from the given kind of source, such
   /// as asaman's lock file.
-  public boolean hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage kind) {
-    return localRebuild.inputs().filter(inputs -> inputs.kind() == kind).isPresent();
+  public boolean hasLockStatus(LocalWheelProvenance.LockStatus lockStatus) {
+    return localRebuild.inputs().filter(inputs -> inputs.lockStatus() == lockStatus).isPresent();
   }
 
   /// Returns true if the user built this wheel, as opposed to downloading it from an index.
   public boolean isUsersOwnWheel() {
     return publication.status() == WheelPublicationInfo.Status.NOT_YET
-        || localRebuild.inputs().filter(UsedRebuildInputs::isForLocallyBuiltWheel).isPresent();
+        || localRebuild.inputs().filter(LocalWheelProvenance::isForLocallyBuiltWheel).isPresent();
   }
 
   /// Creates the result for an output file of `asaman sync` that contradicts the project's lock
@@ -272,7 +273,7 @@ public record WheelVerificationResult(
       DistributionFileId file, Message reason) {
     return of(
         file,
-        WheelToSdistStageResult.ofFailure(
+        WheelToSdistComparisonResult.ofFailure(
             file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
             reason,
             MismatchOrFailureCause.NOT_IN_PLAN));

@@ -24,9 +24,9 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.commit.CommitAndReleaseWheelComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
-import org.asaman.proof.check.commit.StraySdistFileInWheelDetector;
+import org.asaman.proof.check.commit.UncommittedFileInWheelDetector;
+import org.asaman.proof.check.commit.WheelToCommitBuildComparer;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -64,8 +64,8 @@ final class GitRepositoryCheckRunner {
   ///   commit
   /// @param buildComparer builds a wheel from the commit for comparison; empty if no build will run
   private record FollowUpChecks(
-      StraySdistFileInWheelDetector strayFileDetector,
-      Optional<CommitAndReleaseWheelComparer> buildComparer) {}
+      UncommittedFileInWheelDetector strayFileDetector,
+      Optional<WheelToCommitBuildComparer> buildComparer) {}
 
   private record CommitComparison(
       GitRepositoryCheckResult repositoryResult, FollowUpChecks followUpChecks) {}
@@ -105,7 +105,7 @@ final class GitRepositoryCheckRunner {
           new ArrayList<>(
               findStrayFilesInWheel(comparison.followUpChecks().strayFileDetector(), wheel));
       if (comparison.followUpChecks().buildComparer().isPresent()) {
-        CommitAndReleaseWheelComparer buildComparer =
+        WheelToCommitBuildComparer buildComparer =
             comparison.followUpChecks().buildComparer().get();
         additionalFindings.addAll(
             switch (result.wheelComparison()) {
@@ -155,7 +155,7 @@ final class GitRepositoryCheckRunner {
         CommitComparison comparison =
             compareFilesWithCommit(
                 release, sdist.file().withHash(Hash.sha256(archiveDigest.hash())));
-        Optional<CommitAndReleaseWheelComparer> buildComparer =
+        Optional<WheelToCommitBuildComparer> buildComparer =
             comparison.followUpChecks().buildComparer();
         repositoryResults.add(
             comparison
@@ -175,7 +175,7 @@ final class GitRepositoryCheckRunner {
   }
 
   private List<VerificationFinding> findStrayFilesInWheel(
-      StraySdistFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
+      UncommittedFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
     if (strayFileDetector.findingsByContentHash().isEmpty()) {
       return List.of();
     }
@@ -190,7 +190,7 @@ final class GitRepositoryCheckRunner {
                         fetcher.findWheelAndSdist(wheel).wheel().orElseThrow()));
     try (WheelFileTree files =
         new WheelFileTree("the wheel of " + wheel.release().displayName(), file)) {
-      return strayFileDetector.findInstalledStrayFiles(files);
+      return strayFileDetector.findUncommittedFiles(files);
     }
   }
 
@@ -214,19 +214,19 @@ final class GitRepositoryCheckRunner {
                 ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(
                         release, files, commit, projectDirectory, rebuilders, config);
-                Optional<CommitAndReleaseWheelComparer> buildComparer =
+                Optional<WheelToCommitBuildComparer> buildComparer =
                     rebuilders.stream()
                         .findFirst()
                         .map(rebuilder ->
-                            CommitAndReleaseWheelComparer.readCommitSource(
+                            WheelToCommitBuildComparer.readCommitSource(
                                 commit, projectDirectory, release, rebuilder, config))
                         .map(commitSource ->
-                            new CommitAndReleaseWheelComparer(
+                            new WheelToCommitBuildComparer(
                                 release,
                                 file.filename(),
                                 archiveDigest,
                                 commitSource,
-                                fileComparison.comparedFiles(),
+                                fileComparison.knownDifferences(),
                                 rebuilders,
                                 config));
                 checksByCommitAndDirectory.put(
@@ -244,7 +244,7 @@ final class GitRepositoryCheckRunner {
                           Objects.requireNonNull(
                               checksByCommitAndDirectory.get(
                                   List.of(commitId, selectedSource.subdirectory())))))
-              .orElse(new FollowUpChecks(StraySdistFileInWheelDetector.NONE, Optional.empty()));
+              .orElse(new FollowUpChecks(UncommittedFileInWheelDetector.NONE, Optional.empty()));
       comparison =
           new CommitComparison(repositoryResult.withComparedFile(archiveId), followUpChecks);
       comparisonCache.put(archiveId, comparison);

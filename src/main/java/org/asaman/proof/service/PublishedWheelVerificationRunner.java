@@ -25,15 +25,15 @@ import org.asaman.proof.check.update.NewRiskyBehaviorDetector;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.cache.InstallableWheelListCache;
 
@@ -50,7 +50,7 @@ final class PublishedWheelVerificationRunner {
   private final PublishedDistributionFetcher fetcher;
   private final InstallableWheelListCache wheelListCache;
   private final WheelVerificationPipeline pipeline;
-  private final List<VerificationCoverage.SkippedItem> skippedItems = new ArrayList<>();
+  private final List<VerificationScope.SkippedItem> skippedItems = new ArrayList<>();
 
   PublishedWheelVerificationRunner(
       VerifyTargets targets,
@@ -168,9 +168,9 @@ final class PublishedWheelVerificationRunner {
     }
     pipeline
         .rebuildProvider()
-        .voteCollector()
+        .attestationFetcher()
         .filter(_ -> releaseCount > 0)
-        .ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
+        .ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
     wheelListCache.createStaleCacheWarning().ifPresent(listener::onEvent);
     return results.stream()
         .map(new PreviouslyAcceptedFileComparer(fetcher, options.policy())::applyTo)
@@ -232,7 +232,7 @@ final class PublishedWheelVerificationRunner {
 
   /// Returns a summary of what was verified and what was skipped. Call this only after [#run] has
   /// returned.
-  VerificationCoverage computeCoverage(
+  VerificationScope computeCoverage(
       List<InterpreterFilteredRequirements> inputs, List<WheelVerificationResult> results) {
     return new SkippedRequirementCollector(inputs, python, fetcher, listener)
         .reportCoverage(results, skippedItems);

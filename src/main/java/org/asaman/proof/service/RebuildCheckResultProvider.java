@@ -12,34 +12,34 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
-import org.asaman.proof.check.rebuild.PublishedWheelRebuildVerifier;
 import org.asaman.proof.check.rebuild.RebuildInterpreterSelector;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.check.rebuild.RebuildingWheelVerifier;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.QuickCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.service.cache.RebuildCheckResultCache;
+import org.asaman.proof.service.cache.WheelRebuildResultCache;
 
 /// Obtains a wheel's rebuild result from trusted builders' attestations, from the local cache, or
 /// by rebuilding the wheel.
 record RebuildCheckResultProvider(
-    PublishedWheelRebuildVerifier rebuildVerifier,
-    RebuildCheckResultCache cache,
-    Optional<TrustedBuilderVoteCollector> voteCollector,
+    RebuildingWheelVerifier rebuildVerifier,
+    WheelRebuildResultCache cache,
+    Optional<TrustedAttestationFetcher> attestationFetcher,
     LocalRebuildPolicy rebuildPolicy,
-    Map<WheelToVerify, Lazy<TrustedBuilderVotes>> voteCache) {
+    Map<WheelToVerify, Lazy<TrustedBuilderResults>> builderResultCache) {
   static RebuildCheckResultProvider create(
       WheelBuildService.RebuildSession session,
       PublishedDistributionFetcher fetcher,
       VerifyOptions options,
-      Optional<TrustedBuilderVoteCollector> voteCollector,
+      Optional<TrustedAttestationFetcher> attestationFetcher,
       ProgressListener listener) {
     PublishedWheelRebuilder defaultRebuilder = session.rebuilders().getFirst();
     String downloadLocations =
@@ -63,14 +63,14 @@ record RebuildCheckResultProvider(
                 .toString()
             + defaultRebuilder.requestedCutoff().map(date -> " as of " + date).orElse("");
     return new RebuildCheckResultProvider(
-        new PublishedWheelRebuildVerifier(
+        new RebuildingWheelVerifier(
             fetcher.store(),
             fetcher,
             new RebuildInterpreterSelector(session.rebuilders()),
             options.maxBuildAttempts(),
             options.checksMachineCode(),
             listener),
-        new RebuildCheckResultCache(
+        new WheelRebuildResultCache(
             fetcher.store(),
             options.checksMachineCode()
                 ? buildSettingsKey + " with machine code"
@@ -81,7 +81,7 @@ record RebuildCheckResultProvider(
                     downloadLocations)
                 .toString(),
             new Lazy<>(defaultRebuilder::toolchainFingerprint)),
-        voteCollector,
+        attestationFetcher,
         options.rebuildPolicy(),
         new ConcurrentHashMap<>());
   }
@@ -96,13 +96,13 @@ record RebuildCheckResultProvider(
       PerReleaseRebuildCache releaseCache,
       Optional<QuickCheckResult> quickCheck)
       throws InterruptedException {
-    Optional<TrustedBuilderVotes> votes = collectVotes(wheel);
-    if (votes.isEmpty()) {
+    Optional<TrustedBuilderResults> builderResults = collectBuilderResults(wheel);
+    if (builderResults.isEmpty()) {
       return rebuildUnlessCached(wheel, releaseCache, quickCheck);
     }
     Optional<WheelToVerify.Published> published = findPublishedWheelWithSdist(wheel);
-    if (published.isPresent() && shouldSkipLocalRebuild(votes.get())) {
-      return createResultFromVotes(published.get(), votes.get())
+    if (published.isPresent() && shouldSkipLocalRebuild(builderResults.get())) {
+      return combineBuilderResults(published.get(), builderResults.get())
           .withPublication(
               new WheelPublicationInfo(
                   WheelPublicationInfo.Status.NOT_ASKED,
@@ -111,28 +111,29 @@ record RebuildCheckResultProvider(
     }
     return rebuildPolicy == LocalRebuildPolicy.NEVER
         ? rebuildVerifier.withoutBuilds().reproduce(wheel, releaseCache, Set.of())
-        : rebuildUnlessCached(wheel, releaseCache, quickCheck).withVotesIncludingLocal(votes.get());
+        : rebuildUnlessCached(wheel, releaseCache, quickCheck)
+            .withBuilderAndLocalResults(builderResults.get());
   }
 
   /// Returns true if this machine must search for build settings that reproduce the wheel. Returns
   /// false if a recipe file supplies the settings, or if trusted builders' results replace the
   /// local rebuild.
-  boolean needsLocalRecipeSearch(WheelToVerify wheel) {
+  boolean needsBuildSettingsSearch(WheelToVerify wheel) {
     return !(wheel instanceof WheelToVerify.ByRecipe)
-        && collectVotes(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
+        && collectBuilderResults(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }
 
   /// Returns the result that enough trusted builders agree on. Without such agreement, returns a
   /// failing result if any builder's rebuild differed, and empty otherwise.
   Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
-    return collectVotes(wheel)
-        .flatMap(votes ->
+    return collectBuilderResults(wheel)
+        .flatMap(builderResults ->
             findPublishedWheelWithSdist(wheel)
-                .map(publishedWheel -> createResultFromVotes(publishedWheel, votes))
+                .map(publishedWheel -> combineBuilderResults(publishedWheel, builderResults))
                 .flatMap(result ->
-                    votes.reachesQuorum()
+                    builderResults.reachesQuorum()
                         ? Optional.of(result)
-                        : findReportedDifference(votes).map(result::withWheelComparison)));
+                        : findReportedDifference(builderResults).map(result::withWheelComparison)));
   }
 
   /// Returns the cached result of an earlier local rebuild. Returns empty if none is cached, or if
@@ -144,35 +145,39 @@ record RebuildCheckResultProvider(
             findPublishedWheelWithSdist(wheel)
                 .filter(publishedWheel -> !publishedWheel.equals(wheel))
                 .flatMap(cache::findLatest))
-        .filter(_ -> collectVotes(wheel).filter(TrustedBuilderVotes::reachesQuorum).isEmpty())
+        .filter(_ ->
+            collectBuilderResults(wheel).filter(TrustedBuilderResults::reachesQuorum).isEmpty())
         .map(result ->
             rebuildVerifier.checksMachineCode() ? result : result.withoutMachineCodeProof())
-        .map(result -> collectVotes(wheel).map(result::withVotesIncludingLocal).orElse(result));
+        .map(result ->
+            collectBuilderResults(wheel).map(result::withBuilderAndLocalResults).orElse(result));
   }
 
   /// Returns a failing result if any trusted builder's rebuild differed from the wheel. One such
   /// report overrides a passing `--quick` check.
-  private static Optional<WheelToSdistStageResult> findReportedDifference(
-      TrustedBuilderVotes votes) {
-    return votes.votes().stream()
-        .filter(vote -> vote.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
+  private static Optional<WheelToSdistComparisonResult> findReportedDifference(
+      TrustedBuilderResults builderResults) {
+    return builderResults.votes().stream()
+        .filter(
+            builderResult -> builderResult.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
         .findFirst()
-        .map(vote ->
-            WheelToSdistStageResult.of(
-                WheelMatchLevel.DIFFERS, "does not match the wheel rebuilt by " + vote.builder()));
+        .map(builderResult ->
+            WheelToSdistComparisonResult.of(
+                WheelMatchLevel.DIFFERS,
+                "does not match the wheel rebuilt by " + builderResult.builder()));
   }
 
-  private boolean shouldSkipLocalRebuild(TrustedBuilderVotes votes) {
+  private boolean shouldSkipLocalRebuild(TrustedBuilderResults builderResults) {
     return rebuildPolicy == LocalRebuildPolicy.NEVER
         || (rebuildPolicy == LocalRebuildPolicy.MISSING
-            && votes.reachesQuorum()
+            && builderResults.reachesQuorum()
             && !(rebuildVerifier.checksMachineCode()
-                && votes.quorumMatchLevel() == WheelMatchLevel.COMPILED));
+                && builderResults.quorumMatchLevel() == WheelMatchLevel.COMPILED));
   }
 
-  private Optional<TrustedBuilderVotes> collectVotes(WheelToVerify wheel) {
-    return voteCollector.map(collector ->
-        voteCache
+  private Optional<TrustedBuilderResults> collectBuilderResults(WheelToVerify wheel) {
+    return attestationFetcher.map(collector ->
+        builderResultCache
             .computeIfAbsent(
                 wheel,
                 _ ->
@@ -188,11 +193,12 @@ record RebuildCheckResultProvider(
         .filter(publishedWheel -> publishedWheel.source().isPresent());
   }
 
-  private static WheelVerificationResult createResultFromVotes(
-      WheelToVerify.Published wheel, TrustedBuilderVotes votes) {
+  private static WheelVerificationResult combineBuilderResults(
+      WheelToVerify.Published wheel, TrustedBuilderResults builderResults) {
     return WheelVerificationResult.of(
-            DistributionFileId.of(wheel.name(), wheel.sha256()), votes.toStageResult())
-        .withVotes(votes);
+            DistributionFileId.of(wheel.name(), wheel.sha256()),
+            builderResults.toComparisonResult())
+        .withBuilderResults(builderResults);
   }
 
   private WheelVerificationResult rebuildUnlessCached(

@@ -10,15 +10,15 @@ import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.input.BaselineLockFileDiff;
 import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.UnavailableDistributionFile;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The verification work for one release of a dependency.
@@ -32,7 +32,7 @@ record ReleaseVerificationPlan(
     List<WheelToVerify> wheels,
     Optional<WheelRebuildRequest> rebuildRequest,
     List<WheelVerificationResult> knownResults,
-    List<VerificationCoverage.SkippedItem> skippedItems,
+    List<VerificationScope.SkippedItem> skippedItems,
     Map<String, String> yankReasonsByFileName) {
   static ReleaseVerificationPlan forWheel(WheelToVerify wheel) {
     DependencyToVerify unpinnedDependency = DependencyToVerify.of(wheel.release());
@@ -106,16 +106,16 @@ record ReleaseVerificationPlan(
 
   /// Returns a copy of this plan without the wheels that were already locked at the `--since`
   /// revision.
-  ReleaseVerificationPlan withoutUnchangedWheels(Optional<BaselineLockFileDiff> baselineDiff) {
+  ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> baselineDiff) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
-    List<VerificationCoverage.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
+    List<VerificationScope.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
     for (WheelToVerify wheel : wheels) {
       if (baselineDiff.isPresent()
           && wheel instanceof WheelToVerify.Published published
           && baselineDiff.get().isUnchanged(dependency, published)) {
         allSkippedItems.add(
-            new VerificationCoverage.SkippedItem(
-                VerificationCoverage.SkipReason.UNCHANGED_WHEEL, published.filename()));
+            new VerificationScope.SkippedItem(
+                VerificationScope.SkipReason.UNCHANGED_WHEEL, published.filename()));
       } else {
         changedWheels.add(wheel);
       }

@@ -15,10 +15,10 @@ import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 
 /// Distinguishes a locally built wheel that was modified after the build from a wheel whose build
@@ -41,13 +41,13 @@ final class TamperedWheelDetector {
                 .allMatch(cause -> cause.inputDifferences().isEmpty()));
   }
 
-  static WheelToSdistStageResult createTamperedResult(
+  static WheelToSdistComparisonResult createTamperedResult(
       WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility, List<Hint> hints) {
     Message message =
         Message.of(wheel.wheel() + " was changed")
             .withCause("two rebuilds from source match each other, but not this wheel")
             .withHints(hints);
-    return WheelToSdistStageResult.ofFailure(
+    return WheelToSdistComparisonResult.ofFailure(
             WheelMatchLevel.DIFFERS, message, MismatchOrFailureCause.CHANGED)
         .withFindings(createFindings(wheel, reproducibility));
   }
@@ -64,7 +64,7 @@ final class TamperedWheelDetector {
             .toList();
     return (additions.isEmpty() || !reproducibility.differsFromConsistentRebuilds())
         ? Optional.empty()
-        : Optional.of(ResultAndFindingFormatter.summarizeWorstFinding(additions));
+        : Optional.of(VerificationMessageFormatter.summarizeWorstFinding(additions));
   }
 
   private static List<VerificationFinding> createFindings(

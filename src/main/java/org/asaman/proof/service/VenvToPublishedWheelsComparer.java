@@ -33,12 +33,12 @@ import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickCheckResult;
-import org.asaman.proof.result.ResultAndFindingFormatter;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Compares the files installed in a virtual environment with the published wheels of its packages.
@@ -110,7 +110,7 @@ record VenvToPublishedWheelsComparer(
   List<WheelVerificationResult> verifyInstalledFiles(
       List<WheelVerificationResult> wheelResults,
       Map<Release, Path> seedWheels,
-      Consumer<VerificationCoverage.SkippedItem> onSkipped) {
+      Consumer<VerificationScope.SkippedItem> onSkipped) {
     Map<Release, Path> wheelsByRelease = new HashMap<>(seedWheels);
     for (WheelVerificationResult wheelResult : wheelResults) {
       DistributionFileId artifact = wheelResult.artifact();
@@ -127,24 +127,24 @@ record VenvToPublishedWheelsComparer(
     VenvFileVerifier fileVerifier = compareAllWheels(wheelsByRelease, Optional.empty());
     fileVerifier.uncheckedFiles().forEach(onSkipped);
     List<VerificationFinding> unownedFileFindings =
-        new ArrayList<>(fileVerifier.findings(Optional.empty()));
+        new ArrayList<>(fileVerifier.listFindings(Optional.empty()));
     List<WheelVerificationResult> results = new ArrayList<>();
     for (WheelVerificationResult wheelResult : wheelResults) {
       Optional<Release> release = wheelResult.artifact().release();
       results.add(
           release.filter(wheelsByRelease::containsKey).isPresent() || wheelResult.isAltered()
               ? classifyInstalledChanges(
-                  wheelResult, fileVerifier.findings(release), unownedFileFindings)
+                  wheelResult, fileVerifier.listFindings(release), unownedFileFindings)
               : wheelResult.withWheelComparison(
                   new CheckNotRunResult(
                       "has no published wheel to compare its installed files with")));
     }
     for (Release seed : seedWheels.keySet()) {
-      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(seed));
+      List<VerificationFinding> findings = fileVerifier.listFindings(Optional.of(seed));
       if (findings.isEmpty()) {
         onSkipped.accept(
-            new VerificationCoverage.SkippedItem(
-                VerificationCoverage.SkipReason.SEED, seed.displayName()));
+            new VerificationScope.SkippedItem(
+                VerificationScope.SkipReason.SEED, seed.displayName()));
       } else {
         results.add(
             failIfModified(
@@ -167,12 +167,12 @@ record VenvToPublishedWheelsComparer(
             python);
     warnAboutUncheckedFiles(
         fileVerifier,
-        VerificationCoverage.SkipReason.PYTEST_BYTECODE,
+        VerificationScope.SkipReason.PYTEST_BYTECODE,
         "bytecode from pytest cannot be compared with its source",
         Hint.of("to be safe, delete these .pyc files, which pytest recreates"));
     warnAboutUncheckedFiles(
         fileVerifier,
-        VerificationCoverage.SkipReason.FILE_MANAGER,
+        VerificationScope.SkipReason.FILE_MANAGER,
         "a file manager left it, and Python does not load it");
     return fileVerifier;
   }
@@ -230,7 +230,7 @@ record VenvToPublishedWheelsComparer(
       VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
     List<WheelVerificationResult> results = new ArrayList<>();
     for (Release ownProject : environment.firstPartyReleases()) {
-      List<VerificationFinding> findings = fileVerifier.findings(Optional.of(ownProject));
+      List<VerificationFinding> findings = fileVerifier.listFindings(Optional.of(ownProject));
       if (!findings.isEmpty()) {
         results.add(
             failIfModified(
@@ -258,19 +258,20 @@ record VenvToPublishedWheelsComparer(
 
   private void warnAboutUncheckedFiles(
       VenvFileVerifier fileVerifier,
-      VerificationCoverage.SkipReason reason,
+      VerificationScope.SkipReason reason,
       String explanation,
       Hint... hints) {
     List<String> uncheckedFiles =
         fileVerifier.uncheckedFiles().stream()
             .filter(skippedItem -> skippedItem.reason() == reason)
-            .map(VerificationCoverage.SkippedItem::name)
+            .map(VerificationScope.SkippedItem::name)
             .toList();
     if (!uncheckedFiles.isEmpty()) {
       listener.warn(
           Message.of(
                   uncheckedFiles.getFirst()
-                      + ResultAndFindingFormatter.formatMoreFilesSuffix(uncheckedFiles.size() - 1)
+                      + VerificationMessageFormatter.formatMoreFilesSuffix(
+                          uncheckedFiles.size() - 1)
                       + " was not checked",
                   hints)
               .withCause(explanation));
@@ -284,17 +285,17 @@ record VenvToPublishedWheelsComparer(
     if (changes.isEmpty()) {
       return wheelResult;
     }
-    WheelToSdistStageResult previousOutcome = wheelResult.wheelComparison();
+    WheelToSdistComparisonResult previousOutcome = wheelResult.wheelComparison();
     List<VerificationFinding> findings =
         new ArrayList<>(
             FindingExcerptLoader.attachExcerptsFromEnvironment(
                 changes, environment.sitePackages(), environment.root()));
-    String summary = ResultAndFindingFormatter.summarizeWorstFinding(findings);
+    String summary = VerificationMessageFormatter.summarizeWorstFinding(findings);
     findings.addAll(
         previousOutcome instanceof QuickCheckResult ? List.of() : previousOutcome.findings());
     return wheelResult
         .withWheelComparison(
-            WheelToSdistStageResult.of(
+            WheelToSdistComparisonResult.of(
                 WheelMatchLevel.DIFFERS,
                 summary,
                 previousOutcome.causes(),

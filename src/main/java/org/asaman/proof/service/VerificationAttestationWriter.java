@@ -5,19 +5,19 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.evidence.SlsaProvenance;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.QuickCheckResult;
-import org.asaman.proof.result.ResultAndFindingFormatter;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// Writes signed attestations for wheel verification results.
 ///
@@ -31,15 +31,15 @@ public record VerificationAttestationWriter(
 
   /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. Skips
   /// `--quick` results, and downloaded wheels that do not match the file on the index.
-  public void writeTo(AttestationFolder attestationDirectory) {
+  public void writeTo(AttestationDirectory attestationDirectory) {
     results.stream()
         .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickCheckResult))
         .forEach(wheelResult -> writeAttestation(wheelResult, attestationDirectory));
   }
 
   private void writeAttestation(
-      WheelVerificationResult wheelResult, AttestationFolder attestationDirectory) {
-    Optional<TrustedBuilderVotes> votes = wheelResult.votes();
+      WheelVerificationResult wheelResult, AttestationDirectory attestationDirectory) {
+    Optional<TrustedBuilderResults> votes = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
     WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
     LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
@@ -61,7 +61,8 @@ public record VerificationAttestationWriter(
                   .limit(MAX_NOTES)
                   .map(note ->
                       DisplayTextSanitizer.truncate(
-                          note.path() + " " + ResultAndFindingFormatter.describeFinding(note), 500))
+                          note.path() + " " + VerificationMessageFormatter.describeFinding(note),
+                          500))
                   .toList(),
               wheelResult.hasCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
               FindingType.RULES_VERSION,
@@ -70,11 +71,11 @@ public record VerificationAttestationWriter(
     } else if (locallyBuiltWheel.isPresent()) {
       rebuildSummary
           .inputs()
-          .flatMap(UsedRebuildInputs::rebuilt)
+          .flatMap(LocalWheelProvenance::rebuildRecord)
           .ifPresent(record ->
               attestationDirectory.addBuildProvenance(record, locallyBuiltWheel.get().wheel()));
     } else if (!wheelResult.isAltered()
-        && votes.filter(TrustedBuilderVotes::wasReproducedByOthers).isPresent()) {
+        && votes.filter(TrustedBuilderResults::wasReproducedByOthers).isPresent()) {
       attestationDirectory.addVerificationSummary(
           artifact.wheelName().orElseThrow(),
           artifact.sha256(),
@@ -90,8 +91,8 @@ public record VerificationAttestationWriter(
   /// Copies the attestations of the agreeing trusted builders to the output directory, so that
   /// readers can check what the signed summary is based on.
   private void copyBuilderAttestations(
-      TrustedBuilderVotes votes, AttestationFolder attestationDirectory) {
-    votes.confirmingVotes().stream()
+      TrustedBuilderResults votes, AttestationDirectory attestationDirectory) {
+    votes.confirmingResults().stream()
         .flatMap(vote -> vote.statement().stream())
         .forEach(file ->
             store
@@ -103,8 +104,8 @@ public record VerificationAttestationWriter(
   /// Returns true if the result is for a published wheel that sits among the user's locally built
   /// wheels, as with `only-binary`.
   public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
-    return wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.PUBLISHED)
-        || wheelResult.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY)
+    return wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED)
+        || wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY)
         || (!locallyBuiltWheels.isEmpty()
             && !wheelResult.artifact().filename().isEmpty()
             && findLocallyBuiltWheel(wheelResult).isEmpty());

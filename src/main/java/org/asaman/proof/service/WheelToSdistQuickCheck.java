@@ -29,7 +29,7 @@ import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.service.cache.QuickCheckResultCache;
 
@@ -197,7 +197,7 @@ final class WheelToSdistQuickCheck {
     String mismatchMessage = WheelPublicationInfo.formatMismatchMessage(publishedSha256);
     return result
         .withWheelComparison(
-            WheelToSdistStageResult.ofFailure(
+            WheelToSdistComparisonResult.ofFailure(
                     publishedSha256.isPresent() ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
                     Message.of(mismatchMessage),
                     List.of(),

@@ -38,7 +38,7 @@ record WheelVerificationPipeline(
     PublishedDistributionFetcher fetcher,
     WheelToSdistQuickCheck quickCheck,
     RebuildCheckResultProvider rebuildProvider,
-    WheelWithBuildRecordVerifier buildRecordVerifier,
+    LocallyBuiltWheelVerifier buildRecordVerifier,
     Optional<GitRepositoryCheckRunner> repositoryCheckRunner,
     VerifyOptions options,
     ProgressListener warningListener) {
@@ -95,7 +95,7 @@ record WheelVerificationPipeline(
               List<WheelToVerify> wheels = new ArrayList<>(plan.wheels());
               wheels.removeIf(wheel ->
                   !checkModeSelector.apply(wheel).needsQuickCheck()
-                      && !rebuildProvider.needsLocalRecipeSearch(wheel));
+                      && !rebuildProvider.needsBuildSettingsSearch(wheel));
               wheels.forEach(wheel ->
                   quickCheck
                       .findCachedResult(wheel)
@@ -266,7 +266,7 @@ record WheelVerificationPipeline(
   private WheelVerificationResult retryBuildFromCommit(
       WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
     Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
-    if (commit.isEmpty() || failedResult.votes().isPresent()) {
+    if (commit.isEmpty() || failedResult.builderResults().isPresent()) {
       return failedResult;
     }
     WheelVerificationResult result =

@@ -36,9 +36,9 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.check.venv.VirtualEnvironment;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
-import org.asaman.proof.input.BaselineLockFileDiff;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SyncOutputCheckResults;
 import org.asaman.proof.input.SyncedWheelsToVerify;
@@ -47,9 +47,9 @@ import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -72,7 +72,7 @@ public record WheelVerificationService(
     validateOptions(targets, syncOutput);
     BuildRequest request = options.buildRequest();
     List<WheelVerificationResult> results = new ArrayList<>();
-    VerificationCoverage coverage = syncOutput.coverage();
+    VerificationScope coverage = syncOutput.coverage();
     Lazy<ExpectedBuildInputsFinder> expectedInputsFinder =
         new Lazy<>(() -> buildService.newExpectedInputsFinder(request, listener));
     List<WheelWithoutBuildRecord> wheelsWithoutRecord =
@@ -108,7 +108,7 @@ public record WheelVerificationService(
             runner
                 .computeCoverage(session.inputs(), results)
                 .withBaselineAndQuickMode(
-                    targets.baselineDiff().map(BaselineLockFileDiff::loosenedSettings),
+                    targets.baselineDiff().map(LockFileChangeDetector::loosenedSettings),
                     options.isQuickCheck());
       }
     }
@@ -180,8 +180,8 @@ public record WheelVerificationService(
 
   private List<WheelVerificationResult> verifySyncedWheels(SyncedWheelsToVerify wheels)
       throws InterruptedException {
-    OnlyBinaryWheelCheckSelector onlyBinarySelector =
-        new OnlyBinaryWheelCheckSelector(wheels.publishedWheels(), options);
+    OnlyBinaryRebuildPolicy onlyBinarySelector =
+        new OnlyBinaryRebuildPolicy(wheels.publishedWheels(), options);
     // Search for other Python interpreters only for `--repository` or to rebuild a published wheel.
     // Locally built wheels have already been rebuilt.
     VerificationPythonFinder.Scope pythonScope =
@@ -201,7 +201,7 @@ public record WheelVerificationService(
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
               wheel ->
-                  new LockedWheelVerificationPlanner(wheel)
+                  new OnlyBinaryVerificationPlanner(wheel)
                       .createPlan(wheelFinder, options.policy().requiresRepository())));
 
       List<WheelVerificationResult> knownResults =
@@ -234,7 +234,7 @@ public record WheelVerificationService(
       List<ReleaseVerificationPlan> plans =
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
-              wheel -> new LockedWheelVerificationPlanner(wheel).createPlan(wheelFinder, false));
+              wheel -> new OnlyBinaryVerificationPlanner(wheel).createPlan(wheelFinder, false));
       return createPipeline(session).runQuickChecksOnly(plans).stream()
           .map(options.policy()::evaluate)
           .toList();
@@ -295,7 +295,7 @@ public record WheelVerificationService(
           new PublishedDistributionFetcher(buildService.store(), session.index());
       PythonInterpreter python =
           PublishedWheelVerificationRunner.selectTargetInterpreter(session, List.of(environment));
-      return new VenvToWheelFolderComparer(
+      return new VenvToWheelhouseComparer(
               new VenvToPublishedWheelsComparer(
                   environment,
                   findBaseInterpreter(environment, session),
@@ -337,7 +337,7 @@ public record WheelVerificationService(
               result.summary(),
               result.isAltered(),
               result.repositoryCheck(),
-              result.votes().map(TrustedBuilderVotes::reachesQuorum),
+              result.builderResults().map(TrustedBuilderResults::reachesQuorum),
               findingPaths),
           result);
     }
@@ -423,11 +423,11 @@ public record WheelVerificationService(
         fetcher,
         new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
         RebuildCheckResultProvider.create(
-            session, fetcher, options, createVoteCollector(session.index()), listener),
-        new WheelWithBuildRecordVerifier(
+            session, fetcher, options, createAttestationFetcher(session.index()), listener),
+        new LocallyBuiltWheelVerifier(
             buildService,
             session.index(),
-            createVoteCollector(session.index()),
+            createAttestationFetcher(session.index()),
             options.rebuildPolicy(),
             builtWheelsByRequest,
             listener),
@@ -438,12 +438,12 @@ public record WheelVerificationService(
         WheelBuildService.deduplicateMessages(listener));
   }
 
-  private Optional<TrustedBuilderVoteCollector> createVoteCollector(PackageIndexClient index) {
+  private Optional<TrustedAttestationFetcher> createAttestationFetcher(PackageIndexClient index) {
     DiskCacheStore store = buildService.store();
     return options
         .trustedBuilders()
         .map(trustedBuilders ->
-            new TrustedBuilderVoteCollector(
+            new TrustedAttestationFetcher(
                     trustedBuilders,
                     options.policy().requiredLevel(),
                     index,

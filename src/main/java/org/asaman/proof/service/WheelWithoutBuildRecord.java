@@ -12,9 +12,9 @@ import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// A wheel in the user's wheelhouse that has no build record.
 ///
@@ -58,23 +58,23 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
     return Optional.of(
         WheelVerificationResult.of(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-            WheelToSdistStageResult.ofFailure(
+            WheelToSdistComparisonResult.ofFailure(
                 WheelMatchLevel.UNKNOWN, reason, MismatchOrFailureCause.OTHER_INPUTS)));
   }
 
   /// Labels this wheel's result as "published" or "not in the lock file", so that the summary lists
   /// the wheel.
   WheelVerificationResult labelResultForSummary(WheelVerificationResult result) {
-    UsedRebuildInputs.LockCoverage kind =
+    LocalWheelProvenance.LockStatus lockStatus =
         expectedInputs.line().isEmpty()
-            ? UsedRebuildInputs.LockCoverage.NOT_IN_LOCK
-            : UsedRebuildInputs.LockCoverage.PUBLISHED;
+            ? LocalWheelProvenance.LockStatus.NOT_IN_LOCK
+            : LocalWheelProvenance.LockStatus.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
             && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
         ? result.withLocalRebuild(
             result
                 .localRebuild()
-                .withInputs(UsedRebuildInputs.forPublishedWheel(kind, Optional.empty())))
+                .withInputs(LocalWheelProvenance.forPublishedWheel(lockStatus, Optional.empty())))
         : result;
   }
 }

@@ -28,7 +28,7 @@ final class NondeterminismCauseFinder {
   private static final Duration DELAY_BETWEEN_BASELINE_BUILDS = Duration.ofMillis(2100);
 
   private final BuildConditionVariationRunner variationRunner;
-  private final RebuiltWheelPairComparer comparer;
+  private final WheelRebuildComparer comparer;
   private final boolean freezeClock;
   final RebuildResult baseline;
   private final Map<String, ArchiveDifference> baselineDifferences;
@@ -43,7 +43,7 @@ final class NondeterminismCauseFinder {
   /// @param freezeClock true to freeze the clock during rebuilds
   NondeterminismCauseFinder(
       BuildConditionVariationRunner variationRunner,
-      RebuiltWheelPairComparer comparer,
+      WheelRebuildComparer comparer,
       RebuildResult originalBuild,
       boolean freezeClock)
       throws InterruptedException {

@@ -19,8 +19,8 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.compare.diff.BuildInputComparer;
 import org.asaman.proof.compare.diff.BuildInputDifference;
-import org.asaman.proof.compare.diff.BuildRecordInputComparer;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
@@ -103,8 +103,8 @@ public record WheelReproducibilityVerifier(
     private final BuiltWheel builtWheel;
     private final Release release;
     private final RebuildResult.Wheel originalBuild;
-    private final RebuiltWheelPairComparer comparer =
-        new RebuiltWheelPairComparer(rebuilder.store(), false);
+    private final WheelRebuildComparer comparer =
+        new WheelRebuildComparer(rebuilder.store(), false);
 
     /// The rebuilds to list in the result. Excludes the extra rebuilds that search for the cause of
     /// a difference.
@@ -186,7 +186,7 @@ public record WheelReproducibilityVerifier(
           comparer.summarizeRebuild("nothing", rebuilder.rebuildUnchanged(builtWheel)));
       List<NondeterminismFinding> causes =
           attributeDifferences(
-              BuildRecordInputComparer.findDifferences(
+              BuildInputComparer.findDifferences(
                   expectedWheel.record(), rebuilder.createRecord(builtWheel)),
               BuildDifferenceCause.RANDOMNESS,
               comparer.findDifferences(expectedBuild, originalBuild));
@@ -213,7 +213,7 @@ public record WheelReproducibilityVerifier(
         completedRebuilds.add(comparer.summarizeRebuild(builderLabel, rebuildResult));
         causes.addAll(
             attributeDifferences(
-                BuildRecordInputComparer.findDifferences(
+                BuildInputComparer.findDifferences(
                     rebuilder.createRecord(builtWheel),
                     rebuilder.createRecord(builtWheel, remoteBuilder)),
                 BuildDifferenceCause.MACHINE,
@@ -349,8 +349,7 @@ public record WheelReproducibilityVerifier(
       }
       BuildConditionVariationRunner variationRunner =
           new BuildConditionVariationRunner(rebuilder, builtWheel, true);
-      RebuiltWheelPairComparer rawWheelComparer =
-          new RebuiltWheelPairComparer(rebuilder.store(), true);
+      WheelRebuildComparer rawWheelComparer = new WheelRebuildComparer(rebuilder.store(), true);
       boolean allRebuildsMatch = true;
       for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
         allRebuildsMatch =

@@ -17,8 +17,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.SyncedWheelsToVerify;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -86,7 +86,7 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
                       "failed to compare the published wheel of " + subject + " with its sdist")
                   .withCause(result.summary())
               : Message.of("the published wheel of " + subject + " differs from its sdist")
-                  .withCause(ResultAndFindingFormatter.summarizeWorstFinding(findings));
+                  .withCause(VerificationMessageFormatter.summarizeWorstFinding(findings));
       log.warn(
           warning.withHints(
               Hint.command(

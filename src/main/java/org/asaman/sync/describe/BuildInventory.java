@@ -24,7 +24,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.proof.evidence.WheelBuildToolInventory;
+import org.asaman.proof.evidence.WheelBuildInputInventory;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectFinder;
@@ -41,8 +41,8 @@ import org.asaman.sync.read.WheelFile;
 /// @param claimed what the other files say, which nothing has verified
 /// @param outdated why the lock of a project cannot describe its wheels
 public record BuildInventory(
-    List<WheelBuildToolInventory> synced,
-    List<WheelBuildToolInventory> claimed,
+    List<WheelBuildInputInventory> synced,
+    List<WheelBuildInputInventory> claimed,
     List<Problem> outdated) {
   /// Returns the folders to search if the user names none.
   public static List<Path> defaultFolders() {
@@ -74,7 +74,7 @@ public record BuildInventory(
     Lazy<PythonInterpreter> host =
         new Lazy<>(() -> PythonInterpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
     files.removeIf(file -> outputs.keySet().stream().anyMatch(file::startsWith));
-    List<WheelBuildToolInventory> synced = new ArrayList<>();
+    List<WheelBuildInputInventory> synced = new ArrayList<>();
     List<Problem> outdated = new ArrayList<>();
     for (SyncOutputFolder output : outputs.values()) {
       List<Path> content =
@@ -104,7 +104,7 @@ public record BuildInventory(
     }
     return new BuildInventory(
         synced,
-        files.stream().flatMap(file -> WheelBuildToolInventory.read(file).stream()).toList(),
+        files.stream().flatMap(file -> WheelBuildInputInventory.read(file).stream()).toList(),
         outdated);
   }
 
@@ -149,7 +149,7 @@ public record BuildInventory(
     }
   }
 
-  private static List<WheelBuildToolInventory> describe(PlannedWheel planned, SyncPlan plan) {
+  private static List<WheelBuildInputInventory> describe(PlannedWheel planned, SyncPlan plan) {
     if (planned.action() == PlannedWheel.Action.SHARE) {
       return List.of();
     }
@@ -158,13 +158,13 @@ public record BuildInventory(
       // An older verified file has only hashes, so any of them may belong to this target.
       return plan.fetchable(planned).stream()
           .map(wheel ->
-              WheelBuildToolInventory.of(
+              WheelBuildInputInventory.of(
                   planned.subject(), LockedBuilds.describe(planned, wheel.hash()), repairs))
           .toList();
     }
     WheelFile wheel = planned.chosenWheel();
     return List.of(
-        WheelBuildToolInventory.of(
+        WheelBuildInputInventory.of(
             wheel.fileName(), LockedBuilds.describe(planned, wheel.hash()), repairs));
   }
 
@@ -173,7 +173,7 @@ public record BuildInventory(
     return synced.stream().anyMatch(build -> !build.isComplete() && !build.isPublished());
   }
 
-  public List<WheelBuildToolInventory> all() {
+  public List<WheelBuildInputInventory> all() {
     return Stream.concat(synced.stream(), claimed.stream()).toList();
   }
 
@@ -182,12 +182,12 @@ public record BuildInventory(
   public Set<String> knownHashes() {
     Set<String> known =
         all().stream()
-            .filter(WheelBuildToolInventory::isComplete)
-            .map(WheelBuildToolInventory::sha256)
+            .filter(WheelBuildInputInventory::isComplete)
+            .map(WheelBuildInputInventory::sha256)
             .collect(Collectors.toCollection(HashSet::new));
     synced.stream()
         .filter(build -> !build.isComplete())
-        .map(WheelBuildToolInventory::sha256)
+        .map(WheelBuildInputInventory::sha256)
         .forEach(known::remove);
     return known;
   }

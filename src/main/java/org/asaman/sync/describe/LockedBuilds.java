@@ -10,7 +10,7 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.evidence.SbomPythonPackage;
-import org.asaman.proof.evidence.SbomWheelWithBuildInputs;
+import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
@@ -20,7 +20,7 @@ public final class LockedBuilds {
   private LockedBuilds() {}
 
   /// Describes the wheel with this hash. Its file need not be there.
-  public static SbomWheelWithBuildInputs describe(PlannedWheel planned, Hash hash) {
+  public static SbomWheelEntry describe(PlannedWheel planned, Hash hash) {
     Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);
     SbomPythonPackage wheel =
         new SbomPythonPackage(
@@ -36,9 +36,9 @@ public final class LockedBuilds {
     return planned
         .entry()
         .map(entry ->
-            new SbomWheelWithBuildInputs(
+            new SbomWheelEntry(
                 wheel,
-                SbomWheelWithBuildInputs.describeSdist(entry.sdist()),
+                SbomWheelEntry.describeSdist(entry.sdist()),
                 tools(entry, lock),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())
@@ -47,7 +47,7 @@ public final class LockedBuilds {
                 entry.pins().wraps(),
                 List.of(),
                 false))
-        .orElseGet(() -> SbomWheelWithBuildInputs.withoutBuildInputs(wheel, true));
+        .orElseGet(() -> SbomWheelEntry.withoutBuildInputs(wheel, true));
   }
 
   /// Returns a package's build tools, and then the tools that built any of them from source.

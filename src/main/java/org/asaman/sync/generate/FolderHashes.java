@@ -18,7 +18,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -129,7 +129,7 @@ final class FolderHashes implements HashSource {
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedBuilderVoteCollector> builders) {
+      Optional<TrustedAttestationFetcher> builders) {
     new WheelProvenanceCheck(requirements, variables, environment.markers(), listener)
         .require(content, builders);
   }

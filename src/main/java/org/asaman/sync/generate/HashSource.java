@@ -7,7 +7,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.sync.verified.VerifiedFile;
 
 /// Where `asaman-generate` gets the requirements and the hashes that it lists.
@@ -31,5 +31,5 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedBuilderVoteCollector> builders);
+      Optional<TrustedAttestationFetcher> builders);
 }

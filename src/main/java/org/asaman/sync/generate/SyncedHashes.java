@@ -17,7 +17,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.SlsaProvenance;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
@@ -90,7 +90,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedBuilderVoteCollector> builders) {
+      Optional<TrustedAttestationFetcher> builders) {
     if (builders.isEmpty()) {
       return;
     }
@@ -103,8 +103,8 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.chosenWheel();
       if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
-        TrustedBuilderVoteCollector.WheelQuery question =
-            new TrustedBuilderVoteCollector.WheelQuery(
+        TrustedAttestationFetcher.WheelQuery question =
+            new TrustedAttestationFetcher.WheelQuery(
                 SlsaProvenance.BuildType.BUILD,
                 wheel.name(),
                 wheel.digest().hash(),

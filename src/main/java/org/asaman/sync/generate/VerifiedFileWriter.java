@@ -30,7 +30,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
@@ -205,7 +205,7 @@ public record VerifiedFileWriter(
         .beside(source.releasesBeside(selection));
   }
 
-  private TrustedBuilderVoteCollector builders(Path input, int count) {
+  private TrustedAttestationFetcher builders(Path input, int count) {
     TrustedBuildersConfig trust =
         UnixFileOwnership.readConfigBeside(input)
             .trust()
@@ -221,7 +221,7 @@ public record VerifiedFileWriter(
             + ", and local builds do not count",
         Hint.of("pass a number from 1 to " + trust.builders().size()),
         addBuilderHint());
-    return new TrustedBuilderVoteCollector(
+    return new TrustedAttestationFetcher(
         trust.withQuorum(count),
         WheelMatchLevel.MATCH,
         PackageIndexClient.withoutIndex(

@@ -26,8 +26,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.sync.verified.VerifiedFile;
 
 /// Rejects a wheel that was built from other sources or tools than the locks pin, or that too few
@@ -58,7 +58,7 @@ public final class WheelProvenanceCheck {
   }
 
   /// Throws one error that lists every rejected wheel. Signatures are checked only with `--quorum`.
-  public void require(VerifiedFile file, Optional<TrustedBuilderVoteCollector> builders) {
+  public void require(VerifiedFile file, Optional<TrustedAttestationFetcher> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
       for (AvailableWheelInventory.CheckedWheel wheel : line.wheels()) {
@@ -68,7 +68,7 @@ public final class WheelProvenanceCheck {
         }
       }
     }
-    builders.ifPresent(TrustedBuilderVoteCollector::warnOfBuildersWithoutAttestations);
+    builders.ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
@@ -83,7 +83,7 @@ public final class WheelProvenanceCheck {
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
 
-  private Optional<Problem> checkWheel(Path wheel, Optional<TrustedBuilderVoteCollector> builders) {
+  private Optional<Problem> checkWheel(Path wheel, Optional<TrustedAttestationFetcher> builders) {
     BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
     String name = String.valueOf(wheel.getFileName());
     // If a package is listed twice, prefer the line whose marker matches this Python.
@@ -115,13 +115,12 @@ public final class WheelProvenanceCheck {
             builders.flatMap(trusted ->
                 checkQuorum(
                     name,
-                    trusted.collectVotes(
-                        TrustedBuilderVoteCollector.WheelQuery.of(record, expected)),
+                    trusted.collectVotes(TrustedAttestationFetcher.WheelQuery.of(record, expected)),
                     listener)));
   }
 
   static Optional<Problem> checkQuorum(
-      String wheel, TrustedBuilderVotes votes, ProgressListener listener) {
+      String wheel, TrustedBuilderResults votes, ProgressListener listener) {
     if (!votes.reachesQuorum()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }

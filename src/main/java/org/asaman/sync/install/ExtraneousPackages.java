@@ -123,7 +123,7 @@ final class ExtraneousPackages {
     List<String> conflicts = new ArrayList<>();
     for (Release release : others) {
       if (!isTool(release)
-          && !locked.get().lockedVersions(release.name()).isEmpty()
+          && !locked.get().findLockedVersions(release.name()).isEmpty()
           && !locked.get().allowsRelease(release)) {
         outdated.add(release.displayName());
       } else {

@@ -29,8 +29,8 @@ import org.asaman.proof.check.venv.VenvDifferences;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.check.venv.WheelFileHashes;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
@@ -284,7 +284,7 @@ public final class InstallStep {
           String line =
               release.displayName()
                   + ": "
-                  + ResultAndFindingFormatter.summarizeWorstFinding(findings);
+                  + VerificationMessageFormatter.summarizeWorstFinding(findings);
           if (environment.firstPartyReleases().contains(release)) {
             log.warn(
                 Message.of("cannot verify the installed files of your own project")
@@ -304,7 +304,7 @@ public final class InstallStep {
   }
 
   private static String describe(VerificationFinding stray) {
-    return ResultAndFindingFormatter.summarizeWorstFinding(List.of(stray));
+    return VerificationMessageFormatter.summarizeWorstFinding(List.of(stray));
   }
 
   private void failIfAny(List<String> errors) {

@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
@@ -57,7 +57,7 @@ final class GeneratedFileErrors {
     results.add(
         WheelVerificationResult.of(
             DistributionFileId.ofName(DisplayTextSanitizer.escape(wheel.toString())),
-            WheelToSdistStageResult.ofFailure(
+            WheelToSdistComparisonResult.ofFailure(
                 WheelMatchLevel.UNKNOWN,
                 Message.of("the wheel is outdated")
                     .withCause("git ignores it, and it is left over from an earlier sync")
@@ -70,7 +70,7 @@ final class GeneratedFileErrors {
     results.add(
         WheelVerificationResult.of(
             DistributionFileId.of(rebuilt.name(), rebuilt.digest().hash()),
-            WheelToSdistStageResult.ofFailure(
+            WheelToSdistComparisonResult.ofFailure(
                 WheelMatchLevel.DIFFERS,
                 Message.of("hash mismatch in " + verifiedFile)
                     .withCause("a rebuild from source has a different hash than that file lists")

@@ -23,7 +23,7 @@ import org.asaman.proof.input.SyncOutputCheckResults;
 import org.asaman.proof.input.SyncedWheelsToVerify;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
@@ -52,7 +52,7 @@ public final class ProjectVerifier {
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
   private final List<SyncedWheelsToVerify> wheels = new ArrayList<>();
-  private final Set<VerificationCoverage.SkippedItem> unchanged = new LinkedHashSet<>();
+  private final Set<VerificationScope.SkippedItem> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
@@ -146,10 +146,10 @@ public final class ProjectVerifier {
     }
   }
 
-  private VerificationCoverage coverage() {
+  private VerificationScope coverage() {
     List<BuildLockOptions> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
     if (kinds.isEmpty()) {
-      return VerificationCoverage.NONE;
+      return VerificationScope.NONE;
     }
     List<String> pythons =
         kinds.stream().flatMap(kind -> kind.minorVersions().stream()).distinct().toList();
@@ -158,7 +158,7 @@ public final class ProjectVerifier {
     Optional<String> targets =
         Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
-    return new VerificationCoverage(targets, List.copyOf(unchanged), List.of(), empty)
+    return new VerificationScope(targets, List.copyOf(unchanged), List.of(), empty)
         .withBaselineAndQuickMode(
             since.map(
                 baseline -> new SettingsLoosenedSinceBaseline(baseline.reference(), List.of())),

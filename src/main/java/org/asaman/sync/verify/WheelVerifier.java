@@ -31,7 +31,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.input.SyncedWheelsToVerify;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.sync.build.BuildPurpose;
@@ -124,8 +124,7 @@ final class WheelVerifier {
   }
 
   /// Returns the comparison result of each wheel, and records an error for a wheel without one.
-  SyncedWheelsToVerify results(
-      SyncPlan plan, Consumer<VerificationCoverage.SkippedItem> unchanged) {
+  SyncedWheelsToVerify results(SyncPlan plan, Consumer<VerificationScope.SkippedItem> unchanged) {
     List<SyncedWheelsToVerify.LocallyBuiltWheel> own = new ArrayList<>();
     List<SyncedWheelsToVerify.OnlyBinaryWheel> published = new ArrayList<>();
     Set<WheelRebuilds.Key> seen = new HashSet<>();
@@ -160,9 +159,8 @@ final class WheelVerifier {
             .ifPresent(GitLfsPointerDetector::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
-              new VerificationCoverage.SkippedItem(
-                  VerificationCoverage.SkipReason.UNCHANGED_WHEEL,
-                  planned.chosenWheel().fileName()));
+              new VerificationScope.SkippedItem(
+                  VerificationScope.SkipReason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
         } else if (rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit()) {
           errors.add(
               release,

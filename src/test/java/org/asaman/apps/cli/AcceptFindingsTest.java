@@ -35,13 +35,13 @@ final class AcceptFindingsTest {
   private static final String PURE_WHEEL_TAG_SUFFIX = "-py3-none-any";
 
   @TempDir Path tempDir;
-  private RepublishableReleaseFixture fixture;
+  private SinglePackageIndexFixture fixture;
   private Path requirementsFile;
-  private final List<RepublishableReleaseFixture.IndexFile> publishedFiles = new ArrayList<>();
+  private final List<SinglePackageIndexFixture.IndexFile> publishedFiles = new ArrayList<>();
 
   @BeforeEach
   void setUp() throws IOException {
-    fixture = new RepublishableReleaseFixture(tempDir);
+    fixture = new SinglePackageIndexFixture(tempDir);
     requirementsFile =
         Files.createDirectories(tempDir.resolve("app/api")).resolve("requirements.txt");
   }
@@ -51,12 +51,12 @@ final class AcceptFindingsTest {
     fixture.close();
   }
 
-  private RepublishableReleaseFixture.IndexFile createSdist(String version, String moduleSource)
+  private SinglePackageIndexFixture.IndexFile createSdist(String version, String moduleSource)
       throws IOException {
     return fixture.createSdist(new SdistBuilder("tool", version).file("tool.py", moduleSource));
   }
 
-  private void publishAndPin(String version, RepublishableReleaseFixture.IndexFile... files)
+  private void publishAndPin(String version, SinglePackageIndexFixture.IndexFile... files)
       throws IOException {
     publishedFiles.addAll(List.of(files));
     fixture.publish(publishedFiles);
@@ -70,10 +70,10 @@ final class AcceptFindingsTest {
   private void publishRelease(String version, Map<String, String> extraWheelFiles)
       throws IOException {
     Map<String, String> files = new HashMap<>(extraWheelFiles);
-    files.putIfAbsent("tool.py", RepublishableReleaseFixture.CLEAN_MODULE);
+    files.putIfAbsent("tool.py", SinglePackageIndexFixture.CLEAN_MODULE);
     publishAndPin(
         version,
-        createSdist(version, RepublishableReleaseFixture.CLEAN_MODULE),
+        createSdist(version, SinglePackageIndexFixture.CLEAN_MODULE),
         fixture.createWheel(version + PURE_WHEEL_TAG_SUFFIX, files));
   }
 
@@ -106,7 +106,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void keepsFindingAcceptedAcrossReleasesUntilFileChanges() throws IOException {
+  void keepsUnchangedFileAcceptedAfterPackageUpgrade() throws IOException {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE, "other.py", "third = 3\n"));
     assertThat(verifyExpectingExitCode(1, "--quick")).contains("--accept").doesNotContain("allow");
     acceptFindings();
@@ -138,7 +138,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void honorsAcceptedFindingsInEvidenceCommand() throws IOException {
+  void honorsAcceptedFindingsWhenExportingAuditArchive() throws IOException {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Path key =
         Files.writeString(tempDir.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
@@ -160,19 +160,19 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void failsWhenAcceptedFileReplacesUpdatedModule() throws IOException {
-    publishRelease("1.0", Map.of("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+  void reportsAcceptedFileAgainWhenSdistCopyChanges() throws IOException {
+    publishRelease("1.0", Map.of("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE));
     acceptFindings();
     publishAndPin(
         "1.1",
         createSdist("1.1", "answer = 43\n"),
         fixture.createWheel(
-            "1.1" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE));
+            "1.1" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.TAMPERED_MODULE));
     verifyExpectingExitCode(1, "--quick");
   }
 
   @Test
-  void failsWhenAcceptedFileShadowsUpdatedModule() throws IOException {
+  void reportsAcceptedFileAgainWhenShadowedModuleChanges() throws IOException {
     publishRelease("1.0", Map.of("tool/__init__.py", EXTRA_MODULE_SOURCE));
     acceptFindings();
     publishAndPin(
@@ -188,19 +188,16 @@ final class AcceptFindingsTest {
   void failsWhenPackageStopsPublishingSdists() throws IOException {
     publishAndPin(
         "1.0",
-        fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+        fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
     acceptFindings();
     publishAndPin(
         "1.1",
-        fixture.createWheel(
-            "1.1" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+        fixture.createWheel("1.1" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
     verifyExpectingExitCode(0, "--quick");
     publishRelease("1.2", Map.of());
     publishAndPin(
         "1.3",
-        fixture.createWheel(
-            "1.3" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+        fixture.createWheel("1.3" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
     assertThat(verifyExpectingExitCode(1, "--quick")).contains("1.2 had one");
     acceptFindings();
     assertThat(readAcceptedSubjects()).containsExactly("no-sdist");
@@ -208,17 +205,16 @@ final class AcceptFindingsTest {
 
   @Test
   void refusesToAcceptDownloadWithWrongHash() throws IOException {
-    RepublishableReleaseFixture.IndexFile cleanWheel =
-        fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE);
+    SinglePackageIndexFixture.IndexFile cleanWheel =
+        fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE);
     publishAndPin(
         "1.0",
         fixture.sdist,
-        new RepublishableReleaseFixture.IndexFile(
+        new SinglePackageIndexFixture.IndexFile(
             cleanWheel.name(),
             fixture
                 .createWheel(
-                    "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE)
+                    "1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.TAMPERED_MODULE)
                 .content(),
             cleanWheel.statedHash(),
             ""));
@@ -227,14 +223,12 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void keepsAcceptedFindingsForWheelsNotCheckedInRun() throws IOException {
+  void keepsAcceptedFindingsOfSkippedWheels() throws IOException {
     publishAndPin(
         "1.0",
         fixture.sdist,
-        fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE),
-        fixture.createWheel(
-            "1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.TAMPERED_MODULE));
+        fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE),
+        fixture.createWheel("1.0-cp39-cp39-win_amd64", SinglePackageIndexFixture.TAMPERED_MODULE));
     verifyExpectingExitCode(0, "--quick", "--all-platforms", "--accept", "--reason", "read");
     acceptFindings();
     assertThat(readAcceptedSubjects()).containsExactly("tool.py");
@@ -248,16 +242,16 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void recordsAcceptedFindingEvenIfCachedRebuildMatches() throws IOException {
+  void savesAcceptedFindingRegardlessOfCachedResults() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
-            .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
-            .file("module.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+            .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
+            .file("module.py", SinglePackageIndexFixture.TAMPERED_MODULE);
     publishAndPin(
         "1.0",
         fixture.createSdist(source),
         fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.TAMPERED_MODULE));
+            "1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.TAMPERED_MODULE));
     verifyExpectingExitCode(0);
     assertThat(verifyExpectingExitCode(0, "--quick"))
         .contains("passes by a rebuild in this machine's cache");
@@ -266,7 +260,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void comparesMovedRequirementsFileWithGitMergeBase() throws Exception {
+  void skipsUnchangedPackagesAfterRequirementsFileIsMoved() throws Exception {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Files.writeString(
         requirementsFile,
@@ -289,7 +283,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void listsAcceptedFindingsAndPthFilesAddedSinceCommit() throws Exception {
+  void listsFindingsAcceptedSinceBaseCommit() throws Exception {
     publishRelease("1.0", Map.of());
     commit();
     publishRelease("1.1", Map.of("start.pth", "import tool\n"));
@@ -308,7 +302,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsNewImportsAndHostsInUpdatedNativeLibrary() throws Exception {
+  void reportsNewCapabilitiesOfUpdatedNativeLibrary() throws Exception {
     publishRelease(
         "1.0", Map.of("_fast.so", compileSharedLibrary("int answer(void) { return 42; }")));
     commit();
@@ -334,16 +328,15 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void passesQuickCheckWithWarningWhenCachedRebuildDiffers() throws IOException {
+  void warnsWhenEarlierRebuildDidNotMatchPublishedWheel() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
-            .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
-            .file("module.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+            .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
+            .file("module.py", SinglePackageIndexFixture.TAMPERED_MODULE);
     publishAndPin(
         "1.0",
         fixture.createSdist(source),
-        fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+        fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
     String outputBeforeRebuild = verifyExpectingExitCode(0, "--quick");
     verifyExpectingExitCode(1);
     assertThat(verifyExpectingExitCode(0, "--quick")).isEqualTo(outputBeforeRebuild);
@@ -429,12 +422,11 @@ final class AcceptFindingsTest {
         "1.0",
         fixture.createSdist(
             new SdistBuilder("tool", "1.0")
-                .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
+                .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
                 .file("tests/a.txt", "1")
                 .file("tests/A.txt", "2")
                 .file("Tests/a.txt", "3")),
-        fixture.createWheel(
-            "1.0" + PURE_WHEEL_TAG_SUFFIX, RepublishableReleaseFixture.CLEAN_MODULE));
+        fixture.createWheel("1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.CLEAN_MODULE));
     verifyExpectingExitCode(0, "--quick");
     verifyExpectingExitCode(0);
   }
@@ -447,10 +439,10 @@ final class AcceptFindingsTest {
         fixture.sdist,
         fixture.createWheel(
             "1.0" + PURE_WHEEL_TAG_SUFFIX,
-            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "a/__init__.py", "")),
+            Map.of("tool.py", SinglePackageIndexFixture.CLEAN_MODULE, "a/__init__.py", "")),
         fixture.createWheel(
             "1.0-py2.py3-none-any",
-            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "b.py", code)));
+            Map.of("tool.py", SinglePackageIndexFixture.CLEAN_MODULE, "b.py", code)));
     assertThat(verifyExpectingExitCode(1, "--quick"))
         .containsOnlyOnce("unexplained tool")
         .containsSubsequence(
@@ -464,11 +456,11 @@ final class AcceptFindingsTest {
         "1.0",
         fixture.createSdist(
             new SdistBuilder("tool", "1.0")
-                .file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE)
+                .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
                 .file("start.pth", "a")),
         fixture.createWheel(
             "1.0" + PURE_WHEEL_TAG_SUFFIX,
-            Map.of("tool.py", RepublishableReleaseFixture.CLEAN_MODULE, "start.pth", "b")));
+            Map.of("tool.py", SinglePackageIndexFixture.CLEAN_MODULE, "start.pth", "b")));
     for (String report :
         List.of(verifyExpectingExitCode(1, "--quick"), verifyExpectingExitCode(1))) {
       assertThat(report).contains("start.pth").doesNotContain("is not in the source");

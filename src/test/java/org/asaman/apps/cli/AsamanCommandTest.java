@@ -57,7 +57,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void writesInputsAndWheelHashToBuildRecord() throws IOException {
+  void recordsBuildInputsAndWheelHash() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     assertThat(run("-s", sdist.toString()).exitCode()).isZero();
     JsonNode record = readBuildRecord("demo-1.0-py3-none-any.whl");
@@ -118,7 +118,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void acceptsSdistWithUnnormalizedOrGenericFileName() throws IOException {
+  void acceptsSdistWithNonStandardFileName() throws IOException {
     Path demoSdist = new SdistBuilder("demo_1", "2.0").write(tempDir);
     Path otherSdist = new SdistBuilder("other", "1.0").write(tempDir);
     CommandResult result =
@@ -242,7 +242,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void failsOnlyPackageWhoseBackendExitsWithoutWheel() throws IOException {
+  void buildsOtherPackagesWhenOneBackendProducesNoWheel() throws IOException {
     Path sdistDirectory = Files.createDirectory(tempDir.resolve("sdists"));
     new SdistBuilder("asking", "1.0")
         .backend(
@@ -261,7 +261,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void skipsDynamicBuildRequirementsWithFalseMarkers() throws IOException {
+  void skipsBuildDependenciesWhoseMarkersDoNotMatch() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
             .backend(
@@ -304,7 +304,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void skipsWheelCanonicalizationWithRawOption() throws IOException {
+  void leavesBuiltWheelUnmodifiedWithRawOption() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     assertThat(run("-s", sdist.toString(), "--raw").exitCode()).isZero();
     JsonNode record = readBuildRecord("demo-1.0-py3-none-any.whl");
@@ -480,7 +480,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void appliesProjectSettingsUnlessCommandLineOverrides() throws IOException {
+  void usesProjectSettingsAsDefaultsForOptions() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     Path settings = tempDir.resolve("asaman.toml");
     Files.writeString(settings, "source-date-epoch = \"2020-01-01\"\nkeep-sources = true\n");

@@ -63,7 +63,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void bundlesSystemLibraryAndRecordsLibraryPath() throws Exception {
+  void bundlesSystemLibraryIntoWheel() throws Exception {
     Path sdist = createSdistLinkedToBzip2("squeeze").write(tempDir);
     CommandResult result = runBuild("-s", sdist.toString(), "--repair", "--check");
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -114,7 +114,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void failsRepairWhenGlibcSymbolIsTooNewForPlatform() throws Exception {
+  void rejectsWheelNeedingNewerGlibcThanManylinuxTagAllows() throws Exception {
     Path sdist =
         new NativeSdist(
                 "fresh",
@@ -133,7 +133,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void failsRepairWhenSharedLibraryIsMissing() throws Exception {
+  void failsWhenSharedLibraryIsMissing() throws Exception {
     Path sdist =
         new NativeSdist(
                 "lost",
@@ -154,7 +154,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void failsRepairWhenBuildPlantsFakeSystemLibrary() throws Exception {
+  void rejectsWheelWithForgedCopyOfSystemLibrary() throws Exception {
     Path sdist =
         new NativeSdist(
                 "planted",

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
-import org.asaman.sync.verified.TestWheels;
+import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
@@ -31,14 +31,15 @@ final class BuildApplicationDependenciesTest {
   }
 
   private static Path publishToolWheel(
-      BuildLockFixture fixture, String version, String uploadDate) {
+      LockAndBuildCommandFixture fixture, String version, String uploadDate) {
     return fixture.publishWheel(
         "tool-" + version + "-py3-none-any.whl", "tool", version, uploadDate + "T00:00:00Z");
   }
 
   /// Publishes a `demo` wheel that contains the given paths. Each file is 100 kB, so that the first
   /// HTTP range request cannot fetch the whole wheel.
-  private void publishDemoWheel(BuildLockFixture fixture, String... paths) throws IOException {
+  private void publishDemoWheel(LockAndBuildCommandFixture fixture, String... paths)
+      throws IOException {
     byte[] content = new byte[100_000];
     new Random(1).nextBytes(content);
     Path wheel = tempDir.resolve("published.zip");
@@ -52,8 +53,8 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  void reportsPublishedFilesMissingFromBuiltWheel() throws IOException {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void warnsWhenBuiltWheelLacksFilesOfPublishedWheel() throws IOException {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
       publishDemoWheel(
           fixture,
@@ -82,8 +83,8 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  void rejectsEmptyBuiltWheelAndSuggestsOnlyBinary() {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void suggestsPublishedWheelWhenBuiltWheelIsEmpty() {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       SdistBuilder emptyProject = new SdistBuilder("demo", "1.0");
       emptyProject.file(
           "backend/own.py",
@@ -103,12 +104,15 @@ final class BuildApplicationDependenciesTest {
       fixture.writeFile(
           "requirements.txt",
           "demo==1.0 --hash=sha256:%s\nother==1.0 --hash=sha256:%s"
-              .formatted(BuildLockFixture.sha256(wheel), BuildLockFixture.sha256(otherSdist)));
+              .formatted(
+                  LockAndBuildCommandFixture.sha256(wheel),
+                  LockAndBuildCommandFixture.sha256(otherSdist)));
       assertSucceeds(fixture.lock("--only-binary", "demo"));
       Commands.Result offlineResult = buildFromBundle(fixture);
       assertThat(offlineResult.err()).containsOnlyOnce("wheels are not compared");
       assertThat(offlineResult.out()).contains("demo 1.0 is the published wheel");
-      assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(BuildLockFixture.sha256(wheel));
+      assertThat(fixture.hashBuiltWheel(DEMO_WHEEL))
+          .isEqualTo(LockAndBuildCommandFixture.sha256(wheel));
     }
   }
 
@@ -131,8 +135,8 @@ final class BuildApplicationDependenciesTest {
           """)
   void reportsLockEntryWithoutUsableSource(
       String lockFileName, String entry, int exitCode, String expectedMessage) {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
-      String hash = BuildLockFixture.sha256(fixture.publishSdist("demo", "1.0"));
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
+      String hash = LockAndBuildCommandFixture.sha256(fixture.publishSdist("demo", "1.0"));
       fixture.writeFile("pyproject.toml", "project.name = 'p'");
       String lockPrefix =
           switch (lockFileName) {
@@ -155,7 +159,7 @@ final class BuildApplicationDependenciesTest {
     }
   }
 
-  private Commands.Result buildFromBundle(BuildLockFixture fixture) {
+  private Commands.Result buildFromBundle(LockAndBuildCommandFixture fixture) {
     String bundle = tempDir.resolve("bundle.tar").toString();
     assertSucceeds(
         fixture.run("bundle", tempDir.resolve("requirements.txt").toString(), "-o", bundle));
@@ -163,8 +167,8 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  void buildsSdistOnlyBuildRequirementsFirst() {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void buildsBuildDependencyFromSdistWhenNoWheelExists() {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.publishWheel("tool", "1.0");
       fixture.publishSdist("inner", "1.0", "tool");
       fixture.publishSdist("plugin", "1.0", "inner");
@@ -197,8 +201,8 @@ final class BuildApplicationDependenciesTest {
           exclude-newer = '2020-01-01' ; exclude-newer-package = { tool = false }  | 2
           build-constraint-dependencies = ['tool>=3']                              | 3
           """)
-  void selectsBuildToolVersionFromUvSettings(String settings, int version) {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void honorsUvSettingsWhenResolvingBuildDependencies(String settings, int version) {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       for (int i = 1; i <= 4; i++) {
         publishToolWheel(fixture, i + ".0", (2022 + i) + "-01-01");
       }
@@ -212,10 +216,10 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  void usesLocalWheelFromRequirementsAsBuildTool() throws IOException {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void usesLocalWheelAsBuildDependency() throws IOException {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.publishWheel("tool", "9.0");
-      Path localToolWheel = new TestWheels(tempDir).add("tool", "1.0");
+      Path localToolWheel = new TestWheelWriter(tempDir).add("tool", "1.0");
       String demoRequirement =
           Files.readString(fixture.writeRequirements(fixture.publishSdist("demo", "1.0", "tool")));
       fixture.writeFile(
@@ -223,18 +227,18 @@ final class BuildApplicationDependenciesTest {
           demoRequirement
               + localToolWheel
               + " --hash=sha256:"
-              + BuildLockFixture.sha256(localToolWheel));
+              + LockAndBuildCommandFixture.sha256(localToolWheel));
       fixture.writeFile("asaman.toml", "only-binary = ['tool']");
       assertSucceeds(fixture.lock());
       buildFromBundle(fixture);
       assertThat(fixture.readBuildRecord(DEMO_WHEEL))
-          .contains(BuildLockFixture.sha256(localToolWheel));
+          .contains(LockAndBuildCommandFixture.sha256(localToolWheel));
     }
   }
 
   @Test
-  void usesLockedBuildToolsUntilLockIsRegenerated() {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void keepsLockedBuildDependenciesWhenUvSettingsChange() {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       Path olderToolWheel = publishToolWheel(fixture, "1.0", "2023-01-01");
       publishToolWheel(fixture, "2.0", "2024-01-01");
       fixture.writeRequirements(fixture.publishSdist("demo", "1.0", "tool"));
@@ -247,7 +251,8 @@ final class BuildApplicationDependenciesTest {
       assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("tool-2.0");
       assertThat(fixture.lock().err()).contains("no file has a hash of its build constraint");
 
-      fixture.writeFile("uv.toml", settings.formatted(BuildLockFixture.sha256(olderToolWheel)));
+      fixture.writeFile(
+          "uv.toml", settings.formatted(LockAndBuildCommandFixture.sha256(olderToolWheel)));
       assertSucceeds(fixture.lock());
       assertSucceeds(fixture.build());
       assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("tool-1.0");

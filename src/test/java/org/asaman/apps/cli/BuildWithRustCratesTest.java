@@ -44,13 +44,13 @@ class BuildWithRustCratesTest {
       """;
 
   @TempDir Path tempDir;
-  private BuildLockFixture fixture;
+  private LockAndBuildCommandFixture fixture;
 
   @BeforeEach
   void requireCargoAndPublishMaturin() throws Exception {
     boolean hasCargo = new ProcessBuilder("cargo", "--version").start().waitFor() == 0;
     Needed.require(hasCargo, "cargo");
-    fixture = new BuildLockFixture(tempDir);
+    fixture = new LockAndBuildCommandFixture(tempDir);
     Path _ = fixture.publishWheel("maturin", "1.0");
   }
 

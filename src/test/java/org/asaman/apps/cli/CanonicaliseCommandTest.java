@@ -135,7 +135,7 @@ final class CanonicaliseCommandTest {
   }
 
   @Test
-  void failsWithoutRewritingNonCanonicalFileInCheckMode() throws IOException {
+  void reportsNonCanonicalArchiveInCheckMode() throws IOException {
     Path file = writeSdist("one", 1, false, "answer = 42\n");
     byte[] originalBytes = Files.readAllBytes(file);
     Result result = run("--check", file.toString());
@@ -178,7 +178,7 @@ final class CanonicaliseCommandTest {
   /// Anyone with write access to the directory can replace the input with a symlink while asaman
   /// runs. The symlink's target may be secret, and must not be copied into the output.
   @Test
-  void doesNotLeakSymlinkTargetWhenInputIsSwapped() throws Exception {
+  void doesNotLeakSecretWhenInputIsReplacedBySymlink() throws Exception {
     Path inputSdist = writeSdist("given", 1, false, "answer = 42\n");
     Path secretSdist = writeSdist("secret", 1, false, "password = 42\n");
     String output = run(secretSdist.toString(), "-o", tempDir.resolve("out").toString()).out();
@@ -226,7 +226,7 @@ final class CanonicaliseCommandTest {
   }
 
   @Test
-  void refusesToRewriteTarWithoutPkgInfo() throws IOException {
+  void rejectsTarballThatIsNotAnSdist() throws IOException {
     Path file = tempDir.resolve("backup.tar.gz");
     try (TarArchiveOutputStream out =
         new TarArchiveOutputStream(new GzipCompressorOutputStream(Files.newOutputStream(file)))) {

@@ -40,7 +40,7 @@ class ConsoleTest {
     console.printLine(unsafeText);
     stream.println(Console.formatStyled(unsafeText, unsafeText, "bold,red"));
     console.error(Message.of(unsafeText));
-    console.problem(new Problem.BadFile(unsafeText, unsafeText, Hint.of(unsafeText)));
+    console.printProblem(new Problem.BadFile(unsafeText, unsafeText, Hint.of(unsafeText)));
     try (ProgressDisplay progress = ProgressDisplay.createPlainText(console, true)) {
       progress.onEvent(new ProgressEvent.Note(unsafeText));
       progress.onEvent(new ProgressEvent.Warning(unsafeText));

@@ -105,7 +105,7 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
-  void reportsCpuSpecificBuildInStressCommandOutput() throws IOException {
+  void mentionsCpuSpecificBuildInReproducibilityReport() throws IOException {
     assertThat(build(false, "stress"))
         .contains("reproducible", "note: demo.so was compiled for the processor");
   }

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// build.
 final class FirstSyncTest {
   @TempDir Path tempDir;
-  private BuildLockFixture fixture;
+  private LockAndBuildCommandFixture fixture;
 
   @BeforeEach
   void createProject() {
-    fixture = new BuildLockFixture(tempDir);
+    fixture = new LockAndBuildCommandFixture(tempDir);
     fixture.writeFile("app/asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
   }
 
@@ -84,7 +84,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void reportsAllBuildFailuresWithOneSuggestedCommand() throws IOException {
+  void reportsAllBuildFailuresTogether() throws IOException {
     fixture.publishWheel("django", "1.0");
     writeRequirements(
         publishRelease("good", ""),
@@ -187,7 +187,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void allowsExtraBuildRequirementNewerThanSdist() {
+  void addsMissingBuildDependencyEvenIfNewerThanSdist() {
     fixture.publishWheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
     writeRequirements(publishRelease("needy", "import six"));
 
@@ -195,7 +195,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void addsMissingRequirementOfBuildToolWithFixOption() throws IOException {
+  void addsMissingTransitiveBuildDependency() throws IOException {
     fixture.publishSdist("six", "1.0");
     publishSdist("toml", "import six");
     writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0", "toml")));
@@ -211,7 +211,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void verifiesSyncedWheelWithOneFreshRebuild() {
+  void rebuildsWheelOnceDuringVerification() {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
     String[] verifyArguments = {"verify", tempDir.resolve("app/wheels").toString(), "-v"};
@@ -222,7 +222,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void failsVerificationOfNondeterministicBuildDespiteCache() {
+  void detectsNondeterministicBuildDuringVerification() {
     writeRequirements(
         formatPinnedRequirement(
             "demo",
@@ -238,7 +238,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void suggestsOnlyBinaryWhenBuiltWheelNeedsNewerGlibc() {
+  void suggestsPublishedWheelWhenBuiltOneNeedsNewerGlibc() {
     String tag =
         "py3-none-manylinux_2_99_" + System.getProperty("os.arch").replace("amd64", "x86_64");
     SdistBuilder demoSdist = new SdistBuilder("demo", "1.0");
@@ -258,7 +258,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void suggestsOnlyBinaryForEveryRejectedSdist() {
+  void suggestsPublishedWheelWhenSdistIsInvalid() {
     fixture.publishWheel("maturin", "1.0");
     SdistBuilder invalidCargoLockSdist =
         new SdistBuilder("broken", "1.0").file("Cargo.toml", "").file("Cargo.lock", "[");
@@ -288,20 +288,20 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotSuggestOnlyBinaryAfterHashMismatch() {
+  void doesNotSuggestPublishedWheelAfterHashMismatch() {
     Path wheel = fixture.publishWheel("demo", "1.0");
     Path sdist = fixture.publishSdist("demo", "1.0");
     writeRequirements(formatPinnedRequirement("demo", sdist, wheel));
     fixture.index.failing(
         "/files/" + sdist.getFileName(),
-        new FakeIndex.Fault.Other(new byte[BuildLockFixture.readBytes(sdist).length]));
+        new FakeIndex.Fault.Other(new byte[LockAndBuildCommandFixture.readBytes(sdist).length]));
 
     assertThat(assertExitCode(1, sync(), "hash mismatch"))
         .doesNotContain("only-binary", "asaman sync");
   }
 
   @Test
-  void warnsOnceAboutSdistMismatchAndGitIgnoredWheels() throws Exception {
+  void doesNotRepeatWarningsOnSecondSync() throws Exception {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile("app/.gitignore", "dist\n*.whl\n");
     assertThat(
@@ -322,7 +322,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void announcesPackageKnownToCompileSlowly() {
+  void warnsBeforeBuildingPackageThatCompilesSlowly() {
     Path wheel =
         fixture.publishWheel(
             "orjson-1.0-py3-none-"
@@ -331,7 +331,7 @@ final class FirstSyncTest {
                 + ".whl",
             "orjson",
             "1.0",
-            BuildLockFixture.SDIST_UPLOAD_TIME);
+            LockAndBuildCommandFixture.SDIST_UPLOAD_TIME);
     writeRequirements(
         formatPinnedRequirement("orjson", fixture.publishSdist("orjson", "1.0"), wheel));
 
@@ -354,13 +354,13 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotSaveAutomaticFixForToolChosenBySdist() throws IOException {
+  void doesNotSaveAutomaticFixForUnknownBuildDependency() throws IOException {
     fixture.publishWheel("six", "1.0");
     Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(tempDir);
     fixture.index.add(
         "marker",
         tool.getFileName().toString(),
-        BuildLockFixture.readBytes(tool),
+        LockAndBuildCommandFixture.readBytes(tool),
         Map.of("upload-time", "2024-01-01T00:00:00Z"));
     writeRequirements(
         formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0", "marker")));
@@ -371,7 +371,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotSaveOnlyBinaryForPackageWithoutWheel() throws IOException {
+  void rejectsOnlyBinaryOptionForPackageWithoutWheel() throws IOException {
     writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0")));
 
     assertExitCode(1, sync("--only-binary", "demo"), "remove demo from `--only-binary`");

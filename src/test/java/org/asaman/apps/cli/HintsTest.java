@@ -74,10 +74,10 @@ class HintsTest {
           mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
           mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
           mapFilesToCommands(
-              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|MismatchOrFailureCause|ResultAndFindingFormatter|AcceptFindingsOptions",
+              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|MismatchOrFailureCause|VerificationMessageFormatter|AcceptFindingsOptions",
               "verify"),
           mapFilesToCommands(
-              "BaselineRevisionOption|BaselineRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "SinceGitRevisionOption|BaselineRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));

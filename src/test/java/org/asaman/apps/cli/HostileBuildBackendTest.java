@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HostileBuildBackendTest {
   @TempDir Path tempDir;
 
-  private BuildLockFixture fixture;
+  private LockAndBuildCommandFixture fixture;
 
   @BeforeEach
   void setUp() {
-    fixture = new BuildLockFixture(tempDir);
+    fixture = new LockAndBuildCommandFixture(tempDir);
   }
 
   @AfterEach

@@ -17,12 +17,12 @@ import org.asaman.testing.SdistBuilder;
 /// configured to map every HTTPS URL to a local directory.
 final class IndexAndGitRepositoryFixture implements AutoCloseable {
   static final String REPOSITORY_URL = "https://code.test/team/tool";
-  final RepublishableReleaseFixture releaseFixture;
+  final SinglePackageIndexFixture releaseFixture;
   private final Path directory;
 
   IndexAndGitRepositoryFixture(Path directory) throws IOException {
     this.directory = directory;
-    releaseFixture = new RepublishableReleaseFixture(directory);
+    releaseFixture = new SinglePackageIndexFixture(directory);
     Path config =
         Files.writeString(
             directory.resolve("gitconfig"),
@@ -54,7 +54,7 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
 
   static SdistBuilder createProject(String version, String url) {
     SdistBuilder project =
-        new SdistBuilder("tool", version).file("tool.py", RepublishableReleaseFixture.CLEAN_MODULE);
+        new SdistBuilder("tool", version).file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE);
     return project.file(
         "PKG-INFO", project.files().get("PKG-INFO") + "Project-URL: Source, " + url + "\n");
   }
@@ -92,7 +92,7 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
 
   /// Publishes an sdist for each project, and one wheel that contains the last project's `tool.py`.
   void publish(SdistBuilder... projects) throws IOException {
-    List<RepublishableReleaseFixture.IndexFile> files = new ArrayList<>();
+    List<SinglePackageIndexFixture.IndexFile> files = new ArrayList<>();
     for (SdistBuilder project : projects) {
       files.add(releaseFixture.createSdist(project));
     }

@@ -19,7 +19,7 @@ final class InterruptedSyncTest {
   @TempDir Path tempDir;
 
   @Test
-  void resumesInterruptedReplacementOfBuiltWheel() throws Exception {
+  void recoversWhenKilledWhileReplacingWheel() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("uv.toml", "no-binary-package = ['tool']\n");
       assertRecoversAfterEachStep(
@@ -34,7 +34,7 @@ final class InterruptedSyncTest {
   }
 
   @Test
-  void resumesInterruptedSwitchBetweenBuiltAndPublishedWheel() throws Exception {
+  void recoversWhenKilledWhileSwitchingToPublishedWheel() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       String settings = fixture.read("asaman.toml");
       fixture.write("asaman.toml", settings.replace("\"closed\"", "\"closed\", \"demo\""));
@@ -59,7 +59,7 @@ final class InterruptedSyncTest {
   }
 
   @Test
-  void resumesSyncInterruptedWhileAddingBuildTags() throws Exception {
+  void recoversWhenKilledWhileRenamingWheels() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));
       assertRecoversAfterEachStep(
@@ -75,7 +75,7 @@ final class InterruptedSyncTest {
   }
 
   @Test
-  void removesTemporaryFilesEvenIfNothingElseChanged() throws Exception {
+  void removesLeftoverTemporaryFiles() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       assertExitCode(0, fixture.sync());
       String name = ".asaman-" + UUID.randomUUID();

@@ -23,11 +23,11 @@ final class LockCommandTest {
 
   @TempDir Path tempDir;
 
-  private BuildLockFixture fixture;
+  private LockAndBuildCommandFixture fixture;
 
   @BeforeEach
   void setUp() {
-    fixture = new BuildLockFixture(tempDir);
+    fixture = new LockAndBuildCommandFixture(tempDir);
     fixture.publishWheel("tool", "1.0");
     fixture.publishWheel("lib", "2.0");
   }
@@ -70,7 +70,7 @@ final class LockCommandTest {
         .contains("as-of = 2024-03-01T00:00:00Z", "as-of-reason = \"upload_time\"")
         .contains("    \"lib==2.0\",\n    \"tool==1.0\",\n")
         .contains(
-            "upload-time = " + BuildLockFixture.SDIST_UPLOAD_TIME,
+            "upload-time = " + LockAndBuildCommandFixture.SDIST_UPLOAD_TIME,
             "size = ",
             "hashes = { sha256 = ");
     assertSucceeds(fixture.buildWithCache("another", "--locked"));
@@ -135,7 +135,7 @@ final class LockCommandTest {
     fixture.editLock("demo-1.0.tar.gz\", size", "gone-1.0.tar.gz\", size");
 
     assertSucceeds(fixture.buildWithCache("another"));
-    fixture.editLock(BuildLockFixture.sha256(demoSdist), "ab".repeat(32));
+    fixture.editLock(LockAndBuildCommandFixture.sha256(demoSdist), "ab".repeat(32));
     Path _ =
         fixture.writeFile("requirements.txt", "demo==1.0 --hash=sha256:" + "ab".repeat(32) + "\n");
     Result missingSdistResult = fixture.buildWithCache("third");
@@ -252,7 +252,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void upgradesLockedBuildToolsOnlyWithUpgradeOption() {
+  void upgradesBuildDependenciesOnlyOnRequest() {
     Path demoSdist = publishDemoSdist();
     fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
     assertSucceeds(fixture.lock());
@@ -274,7 +274,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void producesIdenticalWheelWithToolsBuiltFromSource() {
+  void producesSameWheelWhenBuildDependenciesComeFromSdists() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.build());
     String hash = fixture.hashBuiltWheel(DEMO_WHEEL);
@@ -308,7 +308,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void preservesBuildDepsOptionWhenRelocking() {
+  void keepsBuildFromSourceSettingWhenRelocking() {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0");
     fixture.publishSdist("lib", "2.0");
@@ -322,7 +322,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void doesNotInstallToolWheelUploadedAfterCutoffDate() {
+  void doesNotInstallWheelUploadedAfterCutoffDate() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.build());
     fixture.publishWheel("tool-1.0-9-py3-none-any.whl", "tool", "1.0", "2024-04-01T00:00:00Z");
@@ -340,7 +340,7 @@ final class LockCommandTest {
   void copiesSha512HashFromRequirementsToLockFile() {
     Path demoSdist = publishDemoSdist();
     fixture.writeRequirements(demoSdist);
-    String sha512 = BuildLockFixture.sha512(demoSdist);
+    String sha512 = LockAndBuildCommandFixture.sha512(demoSdist);
     Path _ = fixture.writeFile("requirements.txt", "demo==1.0 --hash=sha512:" + sha512 + "\n");
 
     assertSucceeds(fixture.lock());
@@ -350,18 +350,18 @@ final class LockCommandTest {
   }
 
   @Test
-  void rejectsBundledSdistWhoseHashDiffersFromRequirements() throws Exception {
+  void rejectsTamperedSdistInOfflineBundle() throws Exception {
     Path demoSdist = publishDemoSdist();
-    String originalHash = BuildLockFixture.sha512(demoSdist);
+    String originalHash = LockAndBuildCommandFixture.sha512(demoSdist);
     fixture.writeRequirements(demoSdist);
     Path tamperedSdist =
         fixture.publishSdist(new SdistBuilder("demo", "1.0").file("evil", "1"), "demo", "1.0");
     fixture.writeRequirements(tamperedSdist);
     assertSucceeds(fixture.lock());
     fixture.editLock(
-        "sha256 = \"" + BuildLockFixture.sha256(tamperedSdist) + "\"",
+        "sha256 = \"" + LockAndBuildCommandFixture.sha256(tamperedSdist) + "\"",
         "sha256 = \""
-            + BuildLockFixture.sha256(tamperedSdist)
+            + LockAndBuildCommandFixture.sha256(tamperedSdist)
             + "\", sha512 = \""
             + originalHash
             + "\"");
@@ -405,7 +405,7 @@ final class LockCommandTest {
     assertSucceeds(fixture.lock());
     String originalLock = fixture.readLockFile();
     fixture.editLock(
-        BuildLockFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl")),
+        LockAndBuildCommandFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl")),
         "ab".repeat(32));
     String editedLock = fixture.readLockFile();
     fixture.writeRequirements(demoSdist, fixture.publishSdist("more", "3.0", "tool"));
@@ -435,7 +435,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void preservesBuildDepsOptionAfterLockFileMergeConflict() {
+  void keepsBuildFromSourceSettingAfterMergeConflict() {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0");
     fixture.publishSdist("lib", "2.0");
@@ -521,7 +521,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void buildsFromBundleWithoutNetwork() throws Exception {
+  void buildsFromOfflineBundle() throws Exception {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0", "lib");
     fixture.publishSdist("lib", "2.0");
@@ -558,7 +558,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void rejectsIncompleteOrTruncatedBundle() throws Exception {
+  void rejectsIncompleteOfflineBundle() throws Exception {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0");
     fixture.publishSdist("lib", "2.0");

@@ -98,7 +98,7 @@ final class MultiInterpreterBuildTest {
   }
 
   @Test
-  void rejectsCheckOptionWithMultipleInterpreters() throws IOException {
+  void requiresSingleInterpreterForReproducibilityCheck() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     CommandResult result =
         run(
@@ -127,13 +127,13 @@ final class MultiInterpreterBuildTest {
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out()).containsOnlyOnce(" built\n");
     Path sdist = tempDir.resolve("wheels/demo-1.0.tar.gz");
-    String sdistHash = BuildLockFixture.sha256(sdist);
+    String sdistHash = LockAndBuildCommandFixture.sha256(sdist);
     assertThat(tempDir.resolve("wheels/.records/demo-1.0-py3-none-any.whl.build.json"))
         .content()
         .contains(sdistHash);
 
     assertThat(run("build", project, "--release", "--python", secondPythonPath()).err())
         .contains("demo-1.0.tar.gz had different content", "in one run");
-    assertThat(BuildLockFixture.sha256(sdist)).isNotEqualTo(sdistHash);
+    assertThat(LockAndBuildCommandFixture.sha256(sdist)).isNotEqualTo(sdistHash);
   }
 }

@@ -54,7 +54,7 @@ class NonLinuxHostTest {
   }
 
   @Test
-  void buildsOnMacosOnlyWhenSandboxIsExplicitlyDisabled() throws Exception {
+  void requiresDisablingSandboxToBuildOnMacos() throws Exception {
     String outputDirectory = tempDir.resolve("wheels").toString();
 
     ProcessResult failedRun = run("Mac OS X", "-s", sdist.toString(), "-o", outputDirectory);
@@ -72,12 +72,12 @@ class NonLinuxHostTest {
   }
 
   @Test
-  void runsQuickCheckOnMacosWithoutSandbox() throws Exception {
-    try (RepublishableReleaseFixture fixture = new RepublishableReleaseFixture(tempDir)) {
+  void comparesWheelWithSdistOnMacos() throws Exception {
+    try (SinglePackageIndexFixture fixture = new SinglePackageIndexFixture(tempDir)) {
       fixture.publish(
           List.of(
               fixture.sdist,
-              fixture.createWheel("1.0-py3-none-any", RepublishableReleaseFixture.CLEAN_MODULE)));
+              fixture.createWheel("1.0-py3-none-any", SinglePackageIndexFixture.CLEAN_MODULE)));
       ProcessResult result =
           run(
               "Mac OS X",
@@ -92,7 +92,7 @@ class NonLinuxHostTest {
   }
 
   @Test
-  void failsSyncOnMacosAndSuggestsBuildingInCi() throws Exception {
+  void explainsOnMacosThatSyncRequiresLinux() throws Exception {
     Path requirements = Files.writeString(tempDir.resolve("requirements.txt"), sdist + "\n");
     ProcessResult failedRun =
         run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");

@@ -24,11 +24,11 @@ final class PerPackageBuildSettingsTest {
 
   @TempDir Path tempDir;
 
-  private BuildLockFixture fixture;
+  private LockAndBuildCommandFixture fixture;
 
   @BeforeEach
   void setUp() {
-    fixture = new BuildLockFixture(tempDir);
+    fixture = new LockAndBuildCommandFixture(tempDir);
     fixture.publishWheel("tool", "1.0");
     fixture.publishWheel("lib", "2.0");
   }
@@ -153,7 +153,7 @@ final class PerPackageBuildSettingsTest {
   }
 
   @Test
-  void appliesAndLocksPatchesAndExtraSources() throws Exception {
+  void addsConfiguredPatchesAndSourceFilesToBuild() throws Exception {
     publishDemoSdist(
         "assert open('vendor/data.txt').read() == 'data'; assert open('vendor/lib/module.py')");
     byte[] data = "data".getBytes(java.nio.charset.StandardCharsets.UTF_8);
@@ -245,7 +245,7 @@ final class PerPackageBuildSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bwrap", "unshare"})
-  void blocksNetworkUnlessAllowNetworkIsSet(String sandbox) {
+  void requiresOptInForNetworkAccessDuringBuild(String sandbox) {
     publishDemoSdist(
         "import urllib.request; urllib.request.urlopen('"
             + fixture.index.url("/simple/tool/")
@@ -267,7 +267,7 @@ final class PerPackageBuildSettingsTest {
   }
 
   @Test
-  void prefersLaterSettingsTableWhenTwoMatchPackage() {
+  void letsLaterSettingsOverrideEarlierOnes() {
     publishDemoSdist("pass");
     Path _ =
         fixture.writeFile(

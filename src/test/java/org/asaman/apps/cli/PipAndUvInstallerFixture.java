@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
 
-/// Installs wheels from the fake index of a [RepublishableReleaseFixture] with three real
-/// installers: an old pip, the latest pip and uv.
+/// Installs wheels from the fake index of a [SinglePackageIndexFixture] with three real installers:
+/// an old pip, the latest pip and uv.
 final class PipAndUvInstallerFixture implements AutoCloseable {
-  private final RepublishableReleaseFixture releaseFixture;
+  private final SinglePackageIndexFixture releaseFixture;
   private final Path directory;
   private final String uvPath = Needed.uv().toString();
   private final Map<String, Process> pipProcesses = new TreeMap<>();
 
-  PipAndUvInstallerFixture(RepublishableReleaseFixture releaseFixture, Path directory)
+  PipAndUvInstallerFixture(SinglePackageIndexFixture releaseFixture, Path directory)
       throws IOException, InterruptedException {
     this.releaseFixture = releaseFixture;
     this.directory = directory;
@@ -168,7 +168,7 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     for (var target : install(dependencyFile, groupOptions).entrySet()) {
       Path module = target.getValue().resolve("tool.py");
       if (Files.exists(module)
-          && Files.readString(module).equals(RepublishableReleaseFixture.TAMPERED_MODULE)) {
+          && Files.readString(module).equals(SinglePackageIndexFixture.TAMPERED_MODULE)) {
         installerNames.add(target.getKey());
       }
     }

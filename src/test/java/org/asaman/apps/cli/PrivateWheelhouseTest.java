@@ -53,7 +53,9 @@ final class PrivateWheelhouseTest {
   private void upload(FakeIndex targetServer, String... wheels) {
     for (String wheel : wheels) {
       targetServer.add(
-          "any", wheel, BuildLockFixture.readBytes(tempDir.resolve("place").resolve(wheel)));
+          "any",
+          wheel,
+          LockAndBuildCommandFixture.readBytes(tempDir.resolve("place").resolve(wheel)));
     }
   }
 
@@ -73,7 +75,7 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  void sendsTokenWithEveryRequestButNeverStoresToken() throws Exception {
+  void doesNotWriteAccessTokenToDisk() throws Exception {
     upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
 
     assertThat(assertExitCode(0, sync("--wheels-from", urlWithToken), "3 fetched"))
@@ -84,7 +86,7 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  void sendsTokenOnlyToUrlsUnderWheelhouseUrl() {
+  void doesNotSendAccessTokenToUnrelatedUrls() {
     upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
     upload(otherServer, OTHER_WHEEL);
     server
@@ -108,7 +110,7 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  void explainsMissingTokenForLinkOutsideWheelhouseUrl() {
+  void explainsWhyExternalLinkGetsNoAccessToken() {
     server.page("/store/demo/", "text/html", formatHtmlLink("../../files/" + DEMO_WHEEL));
 
     assertExitCode(
@@ -202,7 +204,7 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  void reportsWheelAsAbsentOnlyIfAnotherRequestSucceeded() {
+  void distinguishesMissingWheelFromPossibleAuthFailure() {
     String[] fetchOptions = {"--no-build", "--wheels-from", urlWithToken};
     assertThat(
             assertExitCode(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// python-dateutil 2.8.2 was built with a setuptools version that cannot run on Python 3.12.
 class RebuildNeedsOlderPythonTest {
   @Test
-  void reportsUnknownWhenBuildToolsNeedOlderPython(@TempDir Path tempDir) throws IOException {
+  void suggestsOlderPythonWhenBuildDependencyCannotRun(@TempDir Path tempDir) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     try (FakeIndex index = new FakeIndex()) {
       // Version 1 of the build tool `maker` fails to import. Version 2 runs, but generates code

@@ -35,7 +35,7 @@ final class RebuildRecipeFinderTest {
     "no tool has the style, 69, 68, 'a,b', match, 2",
     "requirements are in another order, 60, 69, 'b,a', repacked, 1"
   })
-  void triesSetuptoolsVersionImpliedByMetadataFirst(
+  void infersSetuptoolsVersionFromWheelMetadata(
       String title,
       String matchingVersion,
       String mismatchingVersion,
@@ -45,9 +45,11 @@ final class RebuildRecipeFinderTest {
       @TempDir Path tempDir)
       throws IOException {
     try (PublishedWheelFixture fixture = new PublishedWheelFixture(tempDir)) {
-      addTool(fixture, "wheel", "0.37.1", new byte[0]);
-      addTool(fixture, "setuptools", matchingVersion, createLegacyWheel("UNKNOWN", requires));
-      addTool(fixture, "setuptools", mismatchingVersion, createLegacyWheel("any", requires));
+      publishBuildDependency(fixture, "wheel", "0.37.1", new byte[0]);
+      publishBuildDependency(
+          fixture, "setuptools", matchingVersion, createLegacyWheel("UNKNOWN", requires));
+      publishBuildDependency(
+          fixture, "setuptools", mismatchingVersion, createLegacyWheel("any", requires));
       Path sdist =
           new SdistBuilder("old", "1")
               .file(
@@ -71,7 +73,7 @@ final class RebuildRecipeFinderTest {
     }
   }
 
-  private static void addTool(
+  private static void publishBuildDependency(
       PublishedWheelFixture fixture, String name, String version, byte[] data) {
     fixture.index.add(
         name,

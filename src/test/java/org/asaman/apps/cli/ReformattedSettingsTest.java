@@ -65,7 +65,7 @@ final class ReformattedSettingsTest {
   @TempDir Path tempDir;
 
   @Test
-  void keepsLockValidAfterSortingUnorderedSettings() throws Exception {
+  void keepsLockFileValidAfterSettingsAreSorted() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       String syncTable = fixture.read("asaman.toml");
       fixture.write("asaman.toml", syncTable + SETTINGS);

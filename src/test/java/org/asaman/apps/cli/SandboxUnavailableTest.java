@@ -24,7 +24,7 @@ final class SandboxUnavailableTest {
   /// Runs asaman in a subprocess that can neither use Landlock nor create user namespaces. The
   /// restrictions do not affect the rest of the machine.
   private ChildProcess.ProcessResult runWithoutSandboxSupport(
-      BuildLockFixture fixture, String commandLine) throws Exception {
+      LockAndBuildCommandFixture fixture, String commandLine) throws Exception {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -83,7 +83,7 @@ final class SandboxUnavailableTest {
         "serve --port 0"
       })
   void reportsMissingSandboxBeforeContactingIndex(String commandLine) throws Exception {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.writeRequirements(
           fixture.publishSdist("first", "1.0"), fixture.publishSdist("second", "1.0"));
       assertFailsWithSandboxError(runWithoutSandboxSupport(fixture, commandLine));
@@ -92,8 +92,8 @@ final class SandboxUnavailableTest {
   }
 
   @Test
-  void needsNoSandboxToVerifyWithNoRebuildOption() throws Exception {
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+  void needsNoSandboxWhenRebuildsAreDisabled() throws Exception {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       for (String name : List.of("first", "second")) {
         fixture.publishSdist(name, "1.0");
         fixture.publishWheel(name, "1.0");

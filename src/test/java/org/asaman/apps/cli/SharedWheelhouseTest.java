@@ -147,7 +147,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void addsAutoBuildTagsToFetchedWheelsWithoutRebuilding() throws Exception {
+  void addsBuildTagsToWheelsWithoutRebuilding() throws Exception {
     String settings = fixture.read("asaman.toml");
     fixture.write("asaman.toml", "build-tag = 'auto'\n" + settings);
     assertExitCode(
@@ -174,7 +174,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void changesAutoBuildTagWhenWheelContentChanges() throws Exception {
+  void generatesNewBuildTagWhenWheelContentChanges() throws Exception {
     assertExitCode(0, fixture.sync());
     fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));
     assertExitCode(
@@ -193,7 +193,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void enablesAutoBuildTagsOnlyOnFirstSync() throws Exception {
+  void enablesWheelBuildTagsByDefaultForNewProjects() throws Exception {
     fixture.runShell("rm " + VERIFIED_REQUIREMENTS);
     assertExitCode(0, fixture.sync("--wheels-from", wheelhouse));
     assertThat(fixture.read("asaman.toml")).doesNotContain("build-tag");
@@ -204,7 +204,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void appendsAutoBuildTagToConfiguredBuildTag() throws Exception {
+  void appendsHashToConfiguredWheelBuildTag() throws Exception {
     fixture.write(
         "asaman.toml",
         fixture.read("asaman.toml") + "[packages.other]\nbuild-tag = '1_fix202601011200'\n");
@@ -218,7 +218,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void addsNoAutoBuildTagToFirstPartyWheel() throws Exception {
+  void addsNoBuildTagToWheelOfLocalProject() throws Exception {
     Path project = new SdistBuilder("own", "1.0").writeProject(tempDir.resolve("own"));
     fixture.buildFixture.writeFile("own/asaman.toml", "build-tag = 'auto'\n");
 
@@ -231,7 +231,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void failsVerificationWhenLockFileListsExtraCrate() throws Exception {
+  void rejectsLockFileWithExtraRustCrate() throws Exception {
     fixture.write(
         LOCK_FILE,
         fixture
@@ -264,15 +264,16 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void rejectsPublishedHashSubstitutedForBuiltWheelHash() throws Exception {
+  void rejectsPublishedWheelDisguisedAsLocalBuild() throws Exception {
     Path publishedWheel = tempDir.resolve("offered/demo-1.0-py3-none-any.whl");
     String builtWheelHash =
-        BuildLockFixture.sha256(Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
+        LockAndBuildCommandFixture.sha256(
+            Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
     fixture.write(
         VERIFIED_REQUIREMENTS,
         fixture
             .read(VERIFIED_REQUIREMENTS)
-            .replace(builtWheelHash, BuildLockFixture.sha256(publishedWheel)));
+            .replace(builtWheelHash, LockAndBuildCommandFixture.sha256(publishedWheel)));
     Files.delete(Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
     Files.copy(publishedWheel, Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
 
@@ -288,7 +289,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void acceptsOldRequirementsFormatWithoutWheelComments() throws Exception {
+  void acceptsRequirementsFileFromOlderAsamanVersion() throws Exception {
     String verifiedRequirements = fixture.read(VERIFIED_REQUIREMENTS);
     fixture.runShell("sed -i '/# wheel:/d' " + VERIFIED_REQUIREMENTS);
 
@@ -332,7 +333,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void detectsEditedPylockEvenWhenWheelsAreAbsent() throws Exception {
+  void detectsHandEditedPylockFile() throws Exception {
     assertExitCode(0, syncFromWheelhouse());
     assertExitCode(0, fixture.generate("--format", "pylock"));
     fixture.runShell("rm wheels/*.whl");
@@ -346,7 +347,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void rejectsWrongWheelNameInRequirementsComment() throws Exception {
+  void rejectsRequirementsFileThatNamesWrongWheel() throws Exception {
     fixture.write(
         VERIFIED_REQUIREMENTS,
         fixture.read(VERIFIED_REQUIREMENTS).replace("demo-1.0-py3-none", "demo-1.0-py2.py3-none"));
@@ -359,7 +360,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void replacesFetchedWheelWhenPackageBecomesOnlyBinary() throws Exception {
+  void switchesToPublishedWheelWhenOnlyBinaryIsSet() throws Exception {
     assertExitCode(0, syncFromWheelhouse());
     fixture.runShell("mv wheels ../fetched; mkdir wheels");
     assertExitCode(0, fixture.sync("--only-binary", "demo"));
@@ -370,14 +371,14 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void startsNoBuildWithNoBuildOrQuickOption() {
+  void failsOnMissingWheelWhenBuildingIsDisabled() {
     assertExitCode(1, fixture.sync("--no-build", "--dry-run"), "name your wheelhouse");
     assertThat(assertExitCode(2, verifyWheels("--quick", "-v"), "leave out --quick"))
         .doesNotContain("build  demo");
   }
 
   @Test
-  void showsInjectedLineOfWheelWithoutBuildRecord() throws Exception {
+  void showsInjectedCodeOfTamperedWheel() throws Exception {
     fixture.createTamperedCopy();
     fixture.runShell("cp ../marked/" + DEMO_WHEEL + " wheels");
 

@@ -97,7 +97,7 @@ final class StressCommandTest {
           time        | files["x.txt"] = str(os.stat("data/a").st_mtime)
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
-  void findsHostDependenceOnlyWithoutNormalizedEnvironment(String cause, String code)
+  void identifiesHostSettingThatWouldAffectPlainBuild(String cause, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
@@ -138,7 +138,7 @@ final class StressCommandTest {
           path,home            | files["x.txt"] = os.getcwd() + os.path.expanduser("~")
           hostname,timezone    | if socket.gethostname() != "asaman" and time.timezone: files["x.txt"] = "both"
           """)
-  void findsTwoHostDependenciesWithoutNormalizedEnvironment(String expectedCauses, String code)
+  void identifiesTwoHostSettingsThatWouldAffectPlainBuild(String expectedCauses, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
@@ -156,7 +156,7 @@ final class StressCommandTest {
   }
 
   @Test
-  void variesOnlyConditionsListedInVaryOption() throws IOException {
+  void variesOnlyRequestedBuildConditions() throws IOException {
     Suspect project = new Suspect("suspect", "files['x.txt'] = str(os.cpu_count())");
     JsonNode wheel = runStress(0, project, "--vary", "clock,kernel");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("clock=+400d, kernel=2.6");
@@ -169,14 +169,14 @@ final class StressCommandTest {
   }
 
   @Test
-  void variesOnlyJobCountWithoutSandbox() throws IOException {
+  void variesOnlyParallelismWhenSandboxIsDisabled() throws IOException {
     JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--sandbox", "none");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("jobs=1");
     assertThat(wheel.at("/notes/0").asString()).startsWith("only the number of jobs was changed");
   }
 
   @Test
-  void exitsWith2ForInvalidVaryOption() {
+  void rejectsUnsupportedBuildCondition() {
     Commands.Result unknownVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "moon");
     assertThat(unknownVariationResult.exitCode()).isEqualTo(2);
@@ -188,7 +188,7 @@ final class StressCommandTest {
   }
 
   @Test
-  void reusesCachedRebuildsUnlessFreshOptionIsGiven() throws IOException {
+  void reusesCachedRebuildsByDefault() throws IOException {
     Suspect randomizedProject =
         new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
     String firstHash = runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString();
@@ -207,7 +207,7 @@ final class StressCommandTest {
   }
 
   @Test
-  void writesWheelAndReportsNondeterminismWithCheckOption() throws IOException {
+  void keepsBuiltWheelWhenReproducibilityCheckFails() throws IOException {
     Path sdist = new Suspect("suspect", "files['x.txt'] = str(time.time())").write(tempDir);
     Path wheels = tempDir.resolve("wheels");
     Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString(), "--check");
@@ -234,7 +234,7 @@ final class StressCommandTest {
     assertThat(run("build", project.toString(), "--release").exitCode()).isZero();
     for (String file : List.of("dist/demo-1.0.tar.gz", "dist/demo-1.0-py3-none-any.whl")) {
       assertThat(stressResult.out())
-          .contains(BuildLockFixture.sha256(project.resolve(file)).substring(0, 12));
+          .contains(LockAndBuildCommandFixture.sha256(project.resolve(file)).substring(0, 12));
     }
   }
 

@@ -44,14 +44,14 @@ final class SupplyChainAttackReplayTest {
   @Test
   void detectsTamperedReleaseWithoutGitTag() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v0.9");
-    fixture.publish(release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    fixture.publish(release.file("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE));
     assertOnlyRepositoryCheckFails("no tag", "tool.py", INJECTED_CODE);
   }
 
   @Test
   void detectsSdistThatDiffersFromTaggedCommit() throws Exception {
     String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
-    fixture.publish(release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE));
+    fixture.publish(release.file("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE));
     assertOnlyRepositoryCheckFails("tool.py", INJECTED_CODE, commit);
   }
 
@@ -59,9 +59,7 @@ final class SupplyChainAttackReplayTest {
   void detectsTaggedCommitThatIsOnNoBranch() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, createProject("0.9", REPOSITORY_URL), "v0.9");
     fixture.commitAndTag(
-        REPOSITORY_URL,
-        release.file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE),
-        "v1.0");
+        REPOSITORY_URL, release.file("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE), "v1.0");
     fixture.runGit(REPOSITORY_URL, "reset", "--hard", "v0.9");
     fixture.publish(release);
     assertOnlyRepositoryCheckFails("on no branch");
@@ -103,7 +101,7 @@ final class SupplyChainAttackReplayTest {
     String forkUrl = "https://code.test/other/tool";
     SdistBuilder previousRelease = createProject("0.9", REPOSITORY_URL);
     SdistBuilder forkedRelease =
-        createProject("1.0", forkUrl).file("tool.py", RepublishableReleaseFixture.TAMPERED_MODULE);
+        createProject("1.0", forkUrl).file("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE);
     fixture.commitAndTag(REPOSITORY_URL, previousRelease, "v0.9");
     fixture.runGit(forkUrl, "clone", REPOSITORY_URL, ".");
     fixture.commitAndTag(forkUrl, forkedRelease, "v1.0");

@@ -21,7 +21,7 @@ final class SyncWheelBackupTest {
   @TempDir Path tempDir;
 
   @Test
-  void backsUpDeletedWheelUnlessCommittedToGit() throws Exception {
+  void backsUpUncommittedWheelBeforeDeletion() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.createTamperedCopy();
       assertThat(removeDemoAndSync(fixture)).isEmpty();
@@ -44,7 +44,7 @@ final class SyncWheelBackupTest {
   }
 
   @Test
-  void keepsBackupIntactAfterCacheCleanupAndWheelEdit() throws Exception {
+  void keepsBackupIntactAfterCacheCleanup() throws Exception {
     Path wheel = Files.writeString(tempDir.resolve("demo.whl"), "edited");
     Path backup;
     Path blob;

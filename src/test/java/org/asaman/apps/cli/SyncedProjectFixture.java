@@ -27,7 +27,7 @@ final class SyncedProjectFixture implements AutoCloseable {
   static final String VERIFIED_REQUIREMENTS = "verified-requirements.txt";
   static final String LOCK_FILE = "requirements.build.toml";
 
-  final BuildLockFixture buildFixture;
+  final LockAndBuildCommandFixture buildFixture;
   final Path projectDir;
 
   /// Creates a project that builds the packages `demo` and `other` from source, and downloads the
@@ -40,14 +40,14 @@ final class SyncedProjectFixture implements AutoCloseable {
   }
 
   SyncedProjectFixture(Path directory, boolean autoBuildTag) throws Exception {
-    buildFixture = new BuildLockFixture(directory);
+    buildFixture = new LockAndBuildCommandFixture(directory);
     projectDir = directory.resolve("app");
     buildFixture.publishWheel("tool", "1.0");
     FakeIndex _ =
         buildFixture.index.add(
             "tool",
             "tool-1.0.tar.gz",
-            BuildLockFixture.readBytes(new SdistBuilder("tool", "1.0").write(directory)),
+            LockAndBuildCommandFixture.readBytes(new SdistBuilder("tool", "1.0").write(directory)),
             Map.of("upload-time", "2024-02-01T00:00:00Z"));
     SdistBuilder demoSdist =
         new SdistBuilder("demo", "1.0")
@@ -88,7 +88,7 @@ final class SyncedProjectFixture implements AutoCloseable {
     return name
         + "==1.0"
         + Stream.of(archives)
-            .map(file -> " --hash=sha256:" + BuildLockFixture.sha256(file))
+            .map(file -> " --hash=sha256:" + LockAndBuildCommandFixture.sha256(file))
             .collect(Collectors.joining())
         + "\n";
   }
@@ -155,7 +155,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     write(
         "requirements.txt",
         read("requirements.txt")
-            .replaceFirst("demo==.*", sdist + " --hash=sha256:" + BuildLockFixture.sha256(sdist)));
+            .replaceFirst(
+                "demo==.*", sdist + " --hash=sha256:" + LockAndBuildCommandFixture.sha256(sdist)));
     assertExitCode(0, sync());
     runShell("cp -r . ../marked");
     reset();
@@ -203,7 +204,7 @@ final class SyncedProjectFixture implements AutoCloseable {
 
   /// Runs `asaman-generate` on the project's `requirements.txt`.
   Commands.Result generate(String... options) {
-    return runWithoutCache(
+    return runWithoutCacheDirOption(
         "asaman-generate",
         Stream.concat(
                 Stream.of(options), Stream.of(projectDir.resolve("requirements.txt").toString()))
@@ -211,7 +212,7 @@ final class SyncedProjectFixture implements AutoCloseable {
   }
 
   /// Runs a command without adding `--cache-dir`, for commands that do not accept that option.
-  Commands.Result runWithoutCache(String program, String... commandLine) {
+  Commands.Result runWithoutCacheDirOption(String program, String... commandLine) {
     return new Commands(
             buildFixture.directory,
             Optional.empty(),
@@ -230,8 +231,8 @@ final class SyncedProjectFixture implements AutoCloseable {
         .formatted(
             tamperedWheel,
             originalWheel,
-            BuildLockFixture.sha256(projectDir.resolve(originalWheel)),
-            BuildLockFixture.sha256(projectDir.resolve(tamperedWheel)),
+            LockAndBuildCommandFixture.sha256(projectDir.resolve(originalWheel)),
+            LockAndBuildCommandFixture.sha256(projectDir.resolve(tamperedWheel)),
             VERIFIED_REQUIREMENTS);
   }
 

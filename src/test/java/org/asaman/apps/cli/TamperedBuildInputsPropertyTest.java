@@ -49,8 +49,8 @@ final class TamperedBuildInputsPropertyTest {
   /// tool version, an environment variable, a config setting or a patch.
   private List<BuildArtifacts> createTamperedBuilds() throws IOException {
     return List.of(
-        fixture.buildWithTools("tool", "lib", "helper"),
-        fixture.buildWithTools("tool==0.5", "lib"),
+        fixture.buildWithDependencies("tool", "lib", "helper"),
+        fixture.buildWithDependencies("tool==0.5", "lib"),
         fixture.buildWithSettings(
             "[tool.uv]\nextra-build-variables = { demo = { MODE = 'marker' } }"),
         fixture.buildWithSettings("[tool.uv]\nconfig-settings = { mode = 'marker' }"),
@@ -78,7 +78,7 @@ final class TamperedBuildInputsPropertyTest {
   }
 
   @Test
-  void rejectsTamperedWheelWithAnyForgedBuildRecord() throws IOException {
+  void rejectsTamperedWheelDespiteForgedBuildMetadata() throws IOException {
     BuildArtifacts cleanBuild = fixture.buildWithSettings("");
     List<BuildArtifacts> builds = createTamperedBuilds();
     for (int i = 0; i < CASE_COUNT; i++) {
@@ -111,7 +111,7 @@ final class TamperedBuildInputsPropertyTest {
   @Test
   void neverBuildsTamperedWheelFromMutatedLockFile() throws IOException {
     BuildArtifacts cleanBuild = fixture.buildWithSettings("");
-    BuildArtifacts olderToolBuild = fixture.buildWithTools("tool==1.0", "lib");
+    BuildArtifacts olderToolBuild = fixture.buildWithDependencies("tool==1.0", "lib");
     List<BuildArtifacts> builds =
         Stream.concat(Stream.of(olderToolBuild), createTamperedBuilds().stream()).toList();
     List<String> lines = builds.stream().flatMap(build -> build.lock().lines()).distinct().toList();

@@ -199,7 +199,7 @@ final class TamperedWheelTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("tamperings")
-  void reportsTamperedFileFirstForLocalAndPublishedWheels(TamperingCase tampering) {
+  void listsTamperedFileFirstInReport(TamperingCase tampering) {
     byte[] wheel = createTamperedWheel(tampering);
     fixture.publishWheel(fixture.originalWheel());
     Result localResult = fixture.verify(fixture.writeLocalWheel(wheel).toString());
@@ -262,7 +262,7 @@ final class TamperedWheelTest {
   }
 
   @Test
-  void detectsAddedFileWhosePathMimicsNestedArchive() {
+  void detectsAddedFileWithExclamationMarkInPath() {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(files -> put(files, "tool/core.py!/x.py", "import os\n")));
     assertThat(fixture.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
@@ -270,7 +270,7 @@ final class TamperedWheelTest {
   }
 
   @Test
-  void reportsRenamedWheelAsRepacked(@TempDir Path separateDir) throws IOException {
+  void acceptsWheelThatDiffersOnlyInFileName(@TempDir Path separateDir) throws IOException {
     try (PublishedWheelFixture separateFixture = new PublishedWheelFixture(separateDir)) {
       String name = "tool-1.0-py2-none-any.whl";
       separateFixture.index.add("tool", name, separateFixture.originalWheel());

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.sync.verified.TestWheels;
+import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;
@@ -43,21 +43,21 @@ final class UntrustedBuilderFixture implements AutoCloseable {
           return build(folder)
       """;
 
-  final BuildLockFixture buildFixture;
+  final LockAndBuildCommandFixture buildFixture;
   final Path sdist;
 
   UntrustedBuilderFixture(Path directory) throws IOException {
-    buildFixture = new BuildLockFixture(directory);
+    buildFixture = new LockAndBuildCommandFixture(directory);
     String dependencyMetadata =
         "Requires-Dist: part>=2\nProvides-Extra: more\nRequires-Dist: optional; extra == 'more'\nRequires-Dist: windows; os_name == 'nt'\n";
     for (String version : List.of("0.5", "1.0", "2.0")) {
-      publishBuildTool("tool", version, dependencyMetadata, Map.of());
+      publishBuildDependency("tool", version, dependencyMetadata, Map.of());
     }
     for (String name : List.of("part", "lib", "optional", "windows", "ls")) {
-      publishBuildTool(name, "2.0", "", Map.of());
+      publishBuildDependency(name, "2.0", "", Map.of());
     }
-    publishBuildTool("part", "1.0", "", Map.of());
-    publishBuildTool(
+    publishBuildDependency("part", "1.0", "", Map.of());
+    publishBuildDependency(
         "helper", "2.0", "", Map.of("helper.pth", "import sys; sys.forged = ['helper']\n"));
     sdist = buildFixture.publishSdist(createDemoSource(), "demo", "1.0", "tool>=1");
     buildFixture.writeRequirements(sdist);
@@ -69,15 +69,15 @@ final class UntrustedBuilderFixture implements AutoCloseable {
     return new SdistBuilder("demo", "1.0").backend(BACKEND_SCRIPT);
   }
 
-  private void publishBuildTool(
+  private void publishBuildDependency(
       String name, String version, String metadata, Map<String, String> extraFiles)
       throws IOException {
     String file = name + "-" + version + "-py3-none-any.whl";
     buildFixture.index.add(
         name,
         file,
-        BuildLockFixture.readBytes(
-            new TestWheels(resolve("offered")).add(file, name, version, metadata, extraFiles)),
+        LockAndBuildCommandFixture.readBytes(
+            new TestWheelWriter(resolve("offered")).add(file, name, version, metadata, extraFiles)),
         Map.of("upload-time", "2024-02-01T00:00:00Z", "core-metadata", false));
   }
 
@@ -104,10 +104,11 @@ final class UntrustedBuilderFixture implements AutoCloseable {
 
   /// Builds `demo` with the given build requirements. Then forges the lock file and the build
   /// record to hide that the sdist's requirements were overridden.
-  BuildArtifacts buildWithTools(String... tools) throws IOException {
+  BuildArtifacts buildWithDependencies(String... buildDependencies) throws IOException {
     BuildArtifacts artifacts =
         buildWithSettings(
-            "[tool.asaman.packages.demo]\nbuild-requires = " + JSON.writeValueAsString(tools));
+            "[tool.asaman.packages.demo]\nbuild-requires = "
+                + JSON.writeValueAsString(buildDependencies));
     ObjectNode buildSystem = artifacts.record().withObject("/inputs/build-system");
     buildSystem.putArray("settings");
     buildSystem.putArray("requires").add("tool>=1");

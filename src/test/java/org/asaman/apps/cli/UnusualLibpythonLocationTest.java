@@ -78,7 +78,7 @@ final class UnusualLibpythonLocationTest {
         assert not os.path.exists('%1$s/shim')
         """
             .formatted(tempDir, rpath.isEmpty() ? tempDir.resolve("real/lib") : "");
-    try (BuildLockFixture fixture = new BuildLockFixture(tempDir)) {
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.publishWheel("tool", "1.0");
       fixture.writeRequirements(
           fixture.publishSdist(
@@ -92,7 +92,7 @@ final class UnusualLibpythonLocationTest {
   }
 
   @Test
-  void keepsOnlyLibpythonDirectoryFromLdLibraryPath() throws Exception {
+  void dropsUnrelatedDirectoriesFromLdLibraryPath() throws Exception {
     installPython("9.9", "");
     Path libpythonDir = tempDir.resolve("real/lib");
     PythonInterpreter python =

@@ -50,7 +50,7 @@ class UvProjectPackageIndexesTest {
   }
 
   @Test
-  void usesIndexPinnedByWorkspaceMemberUnlessOverridden() throws Exception {
+  void usesIndexPinnedByWorkspaceMember() throws Exception {
     writePyproject(
         "",
         "'member'",
@@ -130,7 +130,7 @@ class UvProjectPackageIndexesTest {
   }
 
   @Test
-  void triesNextIndexOnHttp403ButFailsOnHttp401() throws Exception {
+  void triesNextIndexAfterHttp403() throws Exception {
     publishWheel(publicIndex, "back", "1", "");
     writePyproject("", "", formatIndexSettings("explicit = false"));
     FakeIndex.Fault forbidden = new FakeIndex.Fault.Status(403, Map.of());

@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.asaman.apps.cli.RepublishableReleaseFixture.CLEAN_MODULE;
-import static org.asaman.apps.cli.RepublishableReleaseFixture.TAMPERED_MODULE;
+import static org.asaman.apps.cli.SinglePackageIndexFixture.CLEAN_MODULE;
+import static org.asaman.apps.cli.SinglePackageIndexFixture.TAMPERED_MODULE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.apps.cli.RepublishableReleaseFixture.IndexFile;
+import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
@@ -28,11 +28,11 @@ class VerifyAllInstallableWheelsTest {
   private static final String C_SOURCE = "int fast(int n) { return n * 3; }\n";
 
   @TempDir static Path tempDir;
-  private static RepublishableReleaseFixture fixture;
+  private static SinglePackageIndexFixture fixture;
 
   @BeforeAll
   static void setUp() throws IOException {
-    fixture = new RepublishableReleaseFixture(tempDir);
+    fixture = new SinglePackageIndexFixture(tempDir);
   }
 
   @AfterAll
@@ -90,7 +90,7 @@ class VerifyAllInstallableWheelsTest {
   }
 
   @Test
-  void skipsUnlockedWheelsAndWheelsForOtherPlatforms() throws IOException {
+  void skipsWheelsThatPipWouldNotInstall() throws IOException {
     IndexFile cleanWheel = fixture.createWheel(PURE_VERSION_AND_TAG, CLEAN_MODULE);
     IndexFile windowsWheel = fixture.createWheel("1.0-py3-none-win_amd64", TAMPERED_MODULE);
     fixture.publish(
@@ -121,7 +121,7 @@ class VerifyAllInstallableWheelsTest {
   }
 
   @Test
-  void rebuildsFromLockedSdistEvenIfOtherSdistMatched() throws IOException {
+  void usesLockedSdistWhenReleaseHasSeveralSdists() throws IOException {
     IndexFile tamperedWheel = fixture.createWheel(PURE_VERSION_AND_TAG, TAMPERED_MODULE);
     IndexFile tamperedSdist =
         fixture.createSdist(new SdistBuilder("tool", "1.0").file("module.py", TAMPERED_MODULE));
@@ -170,7 +170,7 @@ class VerifyAllInstallableWheelsTest {
   }
 
   @Test
-  void allowsMissingExtensionOnlyInUnmodifiedPureWheel() throws IOException {
+  void rejectsTamperedPurePythonFallbackWheel() throws IOException {
     IndexFile tamperedWheel = fixture.createWheel(PURE_VERSION_AND_TAG, TAMPERED_MODULE);
     fixture.publish(List.of(createNativeSdist(), tamperedWheel));
     assertDiffers(fixture.verify("tool==1.0"), tamperedWheel);

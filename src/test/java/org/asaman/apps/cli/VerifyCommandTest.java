@@ -53,7 +53,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reproducesPublishedWheelFromSavedRebuildRecipe() throws IOException {
+  void reproducesWheelFromSavedRebuildInstructions() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -74,7 +74,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void matchesWheelThatDiffersOnlyInTimestamps() {
+  void acceptsWheelThatDiffersOnlyInTimestamps() {
     fixture.publishWheel(shiftTimestamps(fixture.originalWheel()));
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -150,7 +150,7 @@ final class VerifyCommandTest {
   /// A locked hash must match both the content and the file name. Otherwise the index could list
   /// the file as a wheel for another platform, which verification skips.
   @Test
-  void rejectsLockedHashThatIndexListsUnderOtherFileName() throws IOException {
+  void rejectsWheelNamedDifferentlyInLockFileAndIndex() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     String hash = FakeIndex.sha256(fixture.originalWheel());
     assertThat(verifyPylockWithWheel(PublishedWheelFixture.WHEEL_FILE_NAME, hash).exitCode())
@@ -249,7 +249,7 @@ final class VerifyCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[]", "{\"schema\": \"asaman/recipe/1\"}", "{\"schema\": \"other\"}"})
-  void rejectsMalformedRebuildRecipeFile(String text) throws IOException {
+  void rejectsMalformedRebuildInstructions(String text) throws IOException {
     Path file = Files.writeString(tempDir.resolve("x.recipe.json"), text);
     Result result = fixture.verify(file.toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -257,7 +257,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsMissingPythonRequiredByRebuildRecipe() throws IOException {
+  void failsWhenRebuildInstructionsNeedMissingPython() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     assertThat(fixture.verify("tool==1.0").exitCode()).isZero();
     Path recipe =
@@ -287,7 +287,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void readsAllowListAndRequiredMatchLevelFromSettings() throws IOException {
+  void readsVerificationPolicyFromProjectSettings() throws IOException {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(files -> files.put("tool/core.py", new byte[0])));
     Path file = Files.writeString(tempDir.resolve("requirements.txt"), "tool==1.0\n");
@@ -388,7 +388,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsUnknownWhenRequiredPythonIsNotInstalled() throws IOException {
+  void reportsWheelAsUnverifiableWhenPythonVersionIsMissing() throws IOException {
     Path localWheel = tempDir.resolve("tool-1.0-cp34-cp34-linux_x86_64.whl");
     Files.write(localWheel, fixture.originalWheel());
     Result result = fixture.verify(localWheel.toString());
@@ -443,7 +443,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsGitAndUnpinnedRequirementsAsUnknown() throws IOException {
+  void reportsGitAndUnpinnedRequirementsAsUnverifiable() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Path file = tempDir.resolve("requirements.txt");
     Files.writeString(file, "-e .\ntool==1.0\na @ git+https://h.invalid/a.git@v1\nother\n");

@@ -20,7 +20,7 @@ final class VerifyFreshVenvTest {
   @TempDir Path tempDir;
 
   @Test
-  void acceptsPreinstalledPipUnlessModified() throws Exception {
+  void acceptsUnmodifiedPreinstalledPip() throws Exception {
     System.setProperty("asaman.uv", Needed.uv().toString());
     Path venvDir = tempDir.resolve("venv");
     runPython("-m", "venv", venvDir.toString());

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.sync.verified.TestWheels;
+import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +59,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void rejectsTamperedWheelEvenWithAcceptOption() throws Exception {
+  void doesNotLetUserAcceptTamperedWheel() throws Exception {
     fixture.runShell(
         fixture.createWheelForgeryScript()
             + "; sed -i '/^demo/,/^$/{/# wheel:/d}' "
@@ -72,7 +72,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void showsInjectedLineDespiteForgedPythonVersionInRecord() throws Exception {
+  void showsInjectedCodeDespiteForgedBuildMetadata() throws Exception {
     fixture.runShell(
         fixture.createWheelForgeryScript()
             + "; sed -i -E 's/(\"version\" *: *\"3\\.[0-9]+\\.)/\\19/' "
@@ -82,7 +82,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void verifiesWheelInSubdirectoryWithoutSyncSettings() throws Exception {
+  void detectsTamperedWheelInSubdirectory() throws Exception {
     fixture.write("asaman.toml", "only-binary = ['closed']\n");
     fixture.runShell(
         "rm "
@@ -114,7 +114,7 @@ final class VerifySyncedWheelsTest {
         "echo --pre >> " + VERIFIED_REQUIREMENTS,
         "echo >> wheels/closed-1.0-py3-none-any.whl"
       })
-  void failsOnMissingOrUnexpectedFileEvenWithSinceOption(String script) throws Exception {
+  void failsOnMissingOrUnexpectedFile(String script) throws Exception {
     fixture.runShell(script);
     assertExitCode(1, fixture.verify("--since", "HEAD"), "not-in-plan");
   }
@@ -131,7 +131,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void toleratesExtraFilesButChecksHashesWithoutSyncSettings() throws Exception {
+  void checksWheelHashesInLegacyProject() throws Exception {
     fixture.write("asaman.toml", "only-binary = ['closed']\n");
     fixture.runShell("sed -i 's/, from the settings//' " + LOCK_FILE + "; touch wheels/index.html");
     assertExitCode(0, fixture.verify(), "add this table", "also has index.html");
@@ -142,7 +142,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void rejectsGeneratedRequirementsWithUtf16Declaration() throws Exception {
+  void rejectsRequirementsFileWithAmbiguousEncoding() throws Exception {
     // Java decodes UTF-16 without a byte order mark as big-endian, and Python as little-endian. So
     // asaman and pip would read different requirements.
     String encodingDeclaration =
@@ -155,8 +155,8 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void ignoresBuildToolPlantedInWheelsDirectory() throws Exception {
-    new TestWheels(fixture.projectDir.resolve("wheels")).add("tool", "2.0");
+  void ignoresBuildDependencyPlantedInWheelsDirectory() throws Exception {
+    new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("tool", "2.0");
     assertExitCode(0, fixture.sync("--upgrade"), "also has tool-2.0");
     assertThat(fixture.read(LOCK_FILE)).doesNotContain("tool-2.0");
   }
@@ -175,7 +175,7 @@ final class VerifySyncedWheelsTest {
   @Test
   void doesNotDeleteVendoredOrHandEditedWheelsOnSync() throws Exception {
     Path vendoredWheel =
-        new TestWheels(fixture.projectDir.resolve("wheels")).add("supplied", "1.0");
+        new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("supplied", "1.0");
     String originalRequirements = fixture.read("requirements.txt");
     fixture.write(
         "requirements.txt",
@@ -190,7 +190,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void leavesSettingsUnchangedInDryRunAndLockedSync() throws Exception {
+  void leavesSettingsUnchangedInReadOnlyModes() throws Exception {
     assertExitCode(
         0,
         fixture.sync("--dry-run", "--only-binary", "demo"),
@@ -210,7 +210,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void usesBranchTipInsteadOfMergeBaseAsBaseline() throws Exception {
+  void detectsTamperingHiddenByGitMerge() throws Exception {
     fixture.runShell(
         fixture.createWheelForgeryScript()
             + "; "
@@ -229,8 +229,7 @@ final class VerifySyncedWheelsTest {
           1i # reviewed by everybody          | requirements.build.toml
           s/^requested = true/& # by hand/    | requirements.build.toml
           """)
-  void rejectsHandEditedGeneratedFileUntilNextSync(String sedExpression, String file)
-      throws Exception {
+  void rejectsHandEditedLockFile(String sedExpression, String file) throws Exception {
     fixture.runShell("sed -i '" + sedExpression + "' " + file);
     assertExitCode(
         1,
@@ -259,11 +258,11 @@ final class VerifySyncedWheelsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "git add -A; git commit -qm mine"})
-  void copiesWheelToCacheBeforeDeletingOnSync(String setupScript) throws Exception {
+  void backsUpWheelBeforeDeletion(String setupScript) throws Exception {
     Path userWheel =
-        new TestWheels(fixture.projectDir.resolve("wheels"))
+        new TestWheelWriter(fixture.projectDir.resolve("wheels"))
             .add("mine", "1." + setupScript.length());
-    String hash = BuildLockFixture.sha256(userWheel);
+    String hash = LockAndBuildCommandFixture.sha256(userWheel);
     fixture.write(
         VERIFIED_REQUIREMENTS,
         fixture.read(VERIFIED_REQUIREMENTS)

@@ -105,7 +105,7 @@ final class VerifyWheelWithBuildRecordTest {
 
   @ParameterizedTest
   @CsvSource({"Clean, 1.0", "clean, 1.0.0", "CLEAN, 1"})
-  void detectsTamperingWhenRecordedNameIsNotNormalized(String name, String version)
+  void detectsTamperingRegardlessOfPackageNameSpelling(String name, String version)
       throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     tamper(wheel);

@@ -53,11 +53,11 @@ final class VerifyWheelsPropertyTest {
 
   @ParameterizedTest
   @CsvSource({"true, false", "false, false", "false, true"})
-  void passesVerificationOnlyIfPipInstallsOriginalFiles(
-      boolean areWheelsInGit, boolean autoBuildTag) throws Exception {
+  void failsWheneverPipWouldInstallTamperedFiles(boolean areWheelsInGit, boolean autoBuildTag)
+      throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir, autoBuildTag)) {
       String wheel = fixture.findDemoWheel(".");
-      List<String> tamperScripts = prepareProjects(fixture, areWheelsInGit);
+      List<String> tamperScripts = prepareTamperScripts(fixture, areWheelsInGit);
       Set<Boolean> observedOutcomes = new HashSet<>();
       for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
         // The first iteration tampers with nothing, so verification must pass.
@@ -83,7 +83,7 @@ final class VerifyWheelsPropertyTest {
   /// Edits each lock file field in turn. Fields that exist only in lock files of hermetic builds
   /// are covered by `test_hermetic_fields.py`.
   @Test
-  void acceptsEditedLockFieldOnlyIfWheelsStayIdentical() throws Exception {
+  void rejectsLockFileEditsThatChangeWheels() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("uv.toml", "exclude-newer = '2025-01-01'\n");
       assertExitCode(0, fixture.sync());
@@ -115,8 +115,8 @@ final class VerifyWheelsPropertyTest {
 
   /// Sets up the original project and three altered copies. Returns shell scripts that each tamper
   /// with the original project in one way.
-  private static List<String> prepareProjects(SyncedProjectFixture fixture, boolean areWheelsInGit)
-      throws Exception {
+  private static List<String> prepareTamperScripts(
+      SyncedProjectFixture fixture, boolean areWheelsInGit) throws Exception {
     fixture.write("uv.toml", "no-binary-package = ['tool']\n");
     assertExitCode(0, fixture.sync());
     assertExitCode(0, fixture.generate("--format", "pylock"));
@@ -141,9 +141,10 @@ final class VerifyWheelsPropertyTest {
 
   private static List<String> createTamperScripts(SyncedProjectFixture fixture) throws IOException {
     String originalHash =
-        BuildLockFixture.sha256(fixture.projectDir.resolve(fixture.findDemoWheel(".")));
+        LockAndBuildCommandFixture.sha256(fixture.projectDir.resolve(fixture.findDemoWheel(".")));
     String tamperedWheel = "../marked/" + fixture.findDemoWheel("../marked");
-    String tamperedHash = BuildLockFixture.sha256(fixture.projectDir.resolve(tamperedWheel));
+    String tamperedHash =
+        LockAndBuildCommandFixture.sha256(fixture.projectDir.resolve(tamperedWheel));
     String addHashCommand =
         "; sed -i 's/"
             + originalHash

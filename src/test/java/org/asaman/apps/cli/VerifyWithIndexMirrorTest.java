@@ -41,7 +41,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void reportsUnknownWhenUnmatchedHashMayBelongToSdist() throws Exception {
+  void reportsPinnedHashMissingFromMirror() throws Exception {
     String requirement =
         "tool==1.0 --hash=" + sha512(fixture.originalWheel()) + " --hash=" + sha512(OTHER_CONTENT);
     assertThat(verify("requirements.txt", requirement))
@@ -67,7 +67,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void reportsUnknownForWheelLockedFromDifferentIndex() throws IOException {
+  void reportsWheelFromAnotherIndexAsUnverifiable() throws IOException {
     assertThat(verifyLock(formatLockEntry(PublishedWheelFixture.WHEEL_FILE_NAME, OTHER_CONTENT)))
         .containsExactly("unknown");
     assertThat(fixture.readFirstResult().path("summary").asString())
@@ -78,7 +78,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void reportsUnknownForLocalVersionWithoutSdist() throws IOException {
+  void reportsWheelWithoutSdistAsUnverifiable() throws IOException {
     fixture.index.add(
         "tool", "tool-2.0+cpu-py3-none-any.whl", fixture.originalWheel(), METADATA_WITHOUT_HASHES);
     assertThat(verify("requirements.txt", "tool==2.0+cpu")).containsExactly("unknown");
@@ -87,7 +87,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void toleratesExtraHashOnlyIfAllIndexFilesArePinned() throws Exception {
+  void acceptsMirrorThatHasSubsetOfPinnedFiles() throws Exception {
     String requirementWithoutWheelHash =
         "tool==1.0 --hash="
             + sha512(Files.readAllBytes(tempDir.resolve("tool-1.0.tar.gz")))

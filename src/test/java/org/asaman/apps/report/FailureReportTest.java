@@ -20,10 +20,10 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,15 +39,15 @@ final class FailureReportTest {
           .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("pay()"));
 
   private static VerificationReport reportOwnWheel(Message message) {
-    UsedRebuildInputs inputs =
-        new UsedRebuildInputs(
-            UsedRebuildInputs.LockCoverage.LOCK,
+    LocalWheelProvenance inputs =
+        new LocalWheelProvenance(
+            LocalWheelProvenance.LockStatus.LOCK,
             "uv.build.toml",
             List.of(),
             Optional.empty(),
             Optional.empty());
-    WheelToSdistStageResult failure =
-        WheelToSdistStageResult.ofFailure(
+    WheelToSdistComparisonResult failure =
+        WheelToSdistComparisonResult.ofFailure(
                 WheelMatchLevel.DIFFERS, message, MismatchOrFailureCause.CHANGED)
             .withFindings(List.of(CHANGED_FILE));
     return createReport(
@@ -99,7 +99,7 @@ final class FailureReportTest {
     WheelVerificationResult result =
         WheelVerificationResult.of(
             new DistributionFileId("a", "1", "", ""),
-            WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "a.py is odd")
+            WheelToSdistComparisonResult.of(WheelMatchLevel.DIFFERS, "a.py is odd")
                 .withFindings(List.of(CHANGED_FILE)));
     assertThat(formatText(createReport(List.of(result)), false)).containsOnlyOnce("a.py");
   }

@@ -17,13 +17,13 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.ViolationsByAcceptance;
+import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +82,7 @@ class GitHubSarifAndMarkdownTest {
   }
 
   @Test
-  void keepsSarifFingerprintStableWhenLockLineMoves() throws IOException {
+  void keepsSarifFingerprintWhenLineNumberChanges() throws IOException {
     Path lock = Files.createFile(tempDir.resolve("uv.lock"));
     VerificationFinding first =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
@@ -132,7 +132,7 @@ class GitHubSarifAndMarkdownTest {
   }
 
   @Test
-  void dropsLeastSevereSarifResultsBeyond5000() {
+  void keepsMostSevereResultsWhenSarifLimitIsExceeded() {
     List<VerificationFinding> findings =
         Stream.concat(
                 IntStream.range(0, 99).mapToObj(i -> createAddedFileFinding(i + ".txt")),
@@ -181,12 +181,12 @@ class GitHubSarifAndMarkdownTest {
                   PolicyDecisionStatus.ALLOWED,
                   wheel.wheelComparison(),
                   List.of(allowEntry),
-                  ViolationsByAcceptance.NONE),
+                  WheelPolicyViolations.NONE),
               Optional.empty()));
     }
     String markdown =
         VerificationMarkdownFormatter.format(
-            VerificationReport.of(new VerificationRunResult(entries, VerificationCoverage.NONE)));
+            VerificationReport.of(new VerificationRunResult(entries, VerificationScope.NONE)));
     assertThat(markdown.getBytes(UTF_8).length).isLessThan(1 << 20);
     assertThat(markdown).contains("more lines; the text report has them", "### ");
   }

@@ -29,7 +29,7 @@ class HtmlReportFormatterTest {
                 "\ud83d\ude00 \ud800")
             .map(JsonReportFormatterTest::createNonReproducibleResult)
             .toList();
-    String json = JsonReportFormatter.verdicts("asaman 1.0.0", results);
+    String json = JsonReportFormatter.formatReproducibilityReport("asaman 1.0.0", results);
     Document page = Jsoup.parse(HtmlReportFormatter.render(json));
     String data = page.expectFirst("#data").data();
     assertThat(data).matches("[\\n -~&&[^<>&]]+");

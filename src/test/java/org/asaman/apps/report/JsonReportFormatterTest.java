@@ -83,7 +83,7 @@ class JsonReportFormatterTest {
   }
 
   private static JsonNode formatAndParse(WheelReproducibilityResult result) {
-    String text = JsonReportFormatter.verdicts("asaman 1.0.0", List.of(result));
+    String text = JsonReportFormatter.formatReproducibilityReport("asaman 1.0.0", List.of(result));
     assertThat(text).endsWith("}\n");
     return JsonMapper.shared().readTree(text);
   }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -36,8 +36,8 @@ class VerificationJsonSchemaTest {
 
   @Test
   void describesEveryReportFieldInJsonSchema() {
-    VerificationCoverage coverage =
-        new VerificationCoverage(
+    VerificationScope coverage =
+        new VerificationScope(
             Optional.empty(),
             List.of(),
             List.of(),
@@ -57,7 +57,7 @@ class VerificationJsonSchemaTest {
         VerificationJsonFormatter.FailureGroupJson.class, schema.at("/properties/failures/items"));
     assertSchemaMatchesType(SettingsLoosenedSinceBaseline.class, schema.at("/properties/since"));
     assertSchemaMatchesType(
-        VerificationCoverage.SkippedItem.class, schema.at("/properties/left-out/items"));
+        VerificationScope.SkippedItem.class, schema.at("/properties/left-out/items"));
   }
 
   private void assertSchemaMatchesType(Type type, JsonNode schemaNode) {

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.ResultAndFindingFormatter;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 
@@ -31,9 +31,9 @@ final class VerificationReportFixture {
         findings.stream().sorted(VerificationFinding.WORST_FIRST).toList();
     return WheelVerificationResult.of(
         new DistributionFileId(name, "1", "", ""),
-        WheelToSdistStageResult.of(
+        WheelToSdistComparisonResult.of(
             WheelMatchLevel.DIFFERS,
-            ResultAndFindingFormatter.summarizeWorstFinding(sortedFindings),
+            VerificationMessageFormatter.summarizeWorstFinding(sortedFindings),
             List.of(),
             List.of(),
             sortedFindings));
@@ -43,13 +43,13 @@ final class VerificationReportFixture {
   static String formatText(VerificationReport report, boolean verbose) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-    new VerificationTextFormatter(
+    new VerificationTextPrinter(
             new Console(Map.of(), stream, stream).resultReportOutput(), false, verbose)
         .print(report);
     return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
   }
 
   static VerificationReport createReport(List<WheelVerificationResult> wheels) {
-    return VerificationReport.of(DEFAULT_POLICY.evaluate(wheels, VerificationCoverage.NONE));
+    return VerificationReport.of(DEFAULT_POLICY.evaluate(wheels, VerificationScope.NONE));
   }
 }

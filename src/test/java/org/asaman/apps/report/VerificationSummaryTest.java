@@ -10,11 +10,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.junit.jupiter.api.Test;
@@ -28,17 +28,17 @@ final class VerificationSummaryTest {
             .map(matchLevel ->
                 WheelVerificationResult.of(
                     new DistributionFileId("a", "1", "a-1-py3-none-any.whl", "hash"),
-                    WheelToSdistStageResult.of(matchLevel, "")))
+                    WheelToSdistComparisonResult.of(matchLevel, "")))
             .toList();
     return VerificationReport.of(
             new VerificationPolicy(WheelMatchLevel.parse(requiredLevel), VerificationConfig.NONE)
-                .evaluate(wheels, VerificationCoverage.NONE))
+                .evaluate(wheels, VerificationScope.NONE))
         .summary()
         .getFirst();
   }
 
   @Test
-  void printsPassOnlyWhenAllWheelsMeetRequiredMatchLevel() {
+  void reportsSuccessOnlyWhenEveryWheelPasses() {
     assertThat(formatSummaryLine("compiled", WheelMatchLevel.EQUIVALENT))
         .isEqualTo("1 of 1 wheel passes the comparison with a rebuild: 1 equivalent");
     assertThat(formatSummaryLine("compiled", WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED))
@@ -62,7 +62,7 @@ final class VerificationSummaryTest {
                     new DistributionFileId("c", "1", "c-1.tar.gz", ""), "is missing"),
                 WheelVerificationResult.of(
                     DistributionFileId.ofName(".venv"),
-                    WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "has strays"))));
+                    WheelToSdistComparisonResult.of(WheelMatchLevel.DIFFERS, "has strays"))));
     List<String> textLines = VerificationReportFixture.formatText(report, false).lines().toList();
     String json = VerificationJsonFormatter.format("asaman 1", report);
     assertThat(

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,12 +62,12 @@ final class GitRepositoryCheckResultStoreTest {
     WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
     database.repositoryResultStore().saveResult(wheel, "a", outcome);
     database.saveResult(
-        wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
+        wheel, "a", WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"tool-1.0-py3-none-any.whl", "tool-1.0.tar.gz"})
-  void withholdsWheelUntilRequiredRepositoryCheckPasses(String filename) {
+  void treatsWheelAsUnverifiedUntilGitCheckPasses(String filename) {
     try (WheelVerificationDatabase database =
         WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString())) {
       database.enqueue(SHA256, "tool", "1.0", filename, 1);
@@ -92,7 +92,7 @@ final class GitRepositoryCheckResultStoreTest {
       assertThat(findRejectionReasons(database, true))
           .containsExactly("repository-differs: the commit is on no branch");
       assertThat(findRejectionReasons(database, false)).isEmpty();
-      assertThat(database.requestedWheelQueries().findNonMatching()).hasSize(1);
+      assertThat(database.createRequestedWheelQueries().findNonMatching()).hasSize(1);
       assertThat(
               ProjectVerificationStatus.of("tool", database.findByProject("tool"))
                   .newestReleaseMatches())
@@ -107,7 +107,7 @@ final class GitRepositoryCheckResultStoreTest {
       database.repositoryResultStore().queueUnchecked();
       assertThat(database.countPending()).isZero();
       assertThat(findRejectionReasons(database, true)).isEmpty();
-      assertThat(database.requestedWheelQueries().findNonMatching()).isEmpty();
+      assertThat(database.createRequestedWheelQueries().findNonMatching()).isEmpty();
 
       database.repositoryResultStore().scheduleRetry(database.findByProject("tool").getFirst());
       assertThat(database.countPending()).isOne();

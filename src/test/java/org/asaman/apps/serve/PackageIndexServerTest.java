@@ -43,7 +43,7 @@ import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelMemberSource;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.testing.FakeIndex;
 import org.jsoup.Jsoup;
@@ -110,7 +110,7 @@ final class PackageIndexServerTest {
       boolean isTampered = wheel.filename().equals(TAMPERED_WHEEL);
       return WheelVerificationResult.of(
           wheel.fileId(),
-          WheelToSdistStageResult.of(
+          WheelToSdistComparisonResult.of(
               isTampered ? WheelMatchLevel.DIFFERS : WheelMatchLevel.MATCH,
               isTampered ? "installs <b>more</b>" : ""));
     }
@@ -259,7 +259,7 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void marksUnverifiedWheelsAsYankedInAvoidMode() throws Exception {
+  void marksUnverifiedWheelsAsYankedWhenConfigured() throws Exception {
     startServer(UnverifiedWheelServingPolicy.AVOID);
     assertThat(fetchYankReasons().get(CLEAN_WHEEL)).startsWith("not verified yet");
     verifyAllReleases();
@@ -324,7 +324,7 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void keepsNoCacheEntryWhenFirstUpstreamRequestFails() throws Exception {
+  void doesNotCacheUpstreamErrors() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     upstreamIndex.failing("/simple/tool/", new FakeIndex.Fault.Status(403, Map.of()));
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(502);
@@ -392,7 +392,7 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void requiresBearerTokenToQueueRelease() throws Exception {
+  void requiresBearerTokenToSubmitVerificationJob() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     database.setTokenHash(Digest.ofUtf8("secret").hash());
     HttpRequest.BodyPublisher body =
@@ -466,7 +466,7 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void countsReleaseOnOverviewPageOnlyAfterDownload() throws Exception {
+  void countsOnlyDownloadedWheelsOnOverviewPage() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     database.enqueue(Digest.ofUtf8("other").hash(), "tool", "2.0", TAMPERED_WHEEL, 0);
     var _ = get("/files/tool/" + CLEAN_WHEEL);
@@ -484,7 +484,7 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  void showsQuickCheckResultForWheelThatCannotBeRebuilt() throws Exception {
+  void showsSdistComparisonForWheelThatCannotBeRebuilt() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     for (String version : List.of("1.0", "2.0")) {
       database.enqueue(

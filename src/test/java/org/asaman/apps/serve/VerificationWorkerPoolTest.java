@@ -41,7 +41,7 @@ final class VerificationWorkerPoolTest {
   /// An upstream index can list invalid wheel names, and clients can request them. Such a job must
   /// finish instead of being retried forever.
   @Test
-  void recordsUnknownResultForInvalidWheelNameAfterRetries(@TempDir Path tempDir) throws Exception {
+  void stopsRetryingWheelWithInvalidName(@TempDir Path tempDir) throws Exception {
     String sha256 = "%064x".formatted(1);
     try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"));
         WheelVerificationDatabase database =

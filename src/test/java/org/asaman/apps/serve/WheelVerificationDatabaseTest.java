@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.jdbi.v3.core.Jdbi;
@@ -86,7 +86,7 @@ abstract class WheelVerificationDatabaseTest {
     database.saveResult(
         wheel,
         "a",
-        WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, ""),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.DIFFERS, ""),
         "\0" + "x".repeat(5000),
         false,
         "{}");
@@ -107,7 +107,7 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(database.cancel(fakeSha256(1))).isTrue();
     assertThat(database.cancel(fakeSha256(1))).isFalse();
     database.saveResult(
-        wheel, "a", WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
+        wheel, "a", WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""), "", false, "{}");
     assertThat(database.findByProject("tool").getFirst().result()).isEmpty();
     assertThat(database.requeueIfFinished(fakeSha256(1))).isTrue();
     assertThat(database.claimNext("b")).isPresent();
@@ -145,7 +145,7 @@ abstract class WheelVerificationDatabaseTest {
           database.saveResult(
               next.get(),
               name,
-              WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
+              WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""),
               "",
               false,
               "");
@@ -166,7 +166,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void recognizesOnlyMostRecentTokenHash() {
+  void invalidatesOldApiTokenWhenNewOneIsSet() {
     database.setTokenHash(fakeSha256(1));
     assertThat(database.hasTokenHash(fakeSha256(1))).isTrue();
     assertThat(database.hasTokenHash(fakeSha256(2))).isFalse();
@@ -218,14 +218,14 @@ abstract class WheelVerificationDatabaseTest {
     database.saveResult(
         database.claimNext("a").orElseThrow(),
         "a",
-        WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""),
         "",
         false,
         "");
     database.saveResult(
         database.claimNext("a").orElseThrow(),
         "a",
-        WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, ""),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.DIFFERS, ""),
         "",
         false,
         "");
@@ -245,7 +245,7 @@ abstract class WheelVerificationDatabaseTest {
       database.saveResult(
           database.claimNext("a").orElseThrow(),
           "a",
-          WheelToSdistStageResult.of(results.get(i), ""),
+          WheelToSdistComparisonResult.of(results.get(i), ""),
           "",
           false,
           "{}");
@@ -270,35 +270,35 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void countsRequestedAndPreverifiedWheelsSeparately() {
+  void separatesWheelsRequestedByClientsFromOthers() {
     enqueueWheel(1, 5);
     enqueueWheel(2, 0);
     database.saveResult(
         database.claimNext("a").orElseThrow(),
         "a",
-        WheelToSdistStageResult.of(WheelMatchLevel.UNKNOWN, ""),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.UNKNOWN, ""),
         "",
         true,
         "{}");
     database.saveResult(
         database.claimNext("a").orElseThrow(),
         "a",
-        WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""),
+        WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""),
         "",
         false,
         "{}");
-    assertThat(database.requestedWheelQueries().countByResult())
+    assertThat(database.createRequestedWheelQueries().countByResult())
         .isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
-    assertThat(database.requestedWheelQueries().findNonMatching())
+    assertThat(database.createRequestedWheelQueries().findNonMatching())
         .map(WheelVerificationRow::quickCheckFailed)
         .containsExactly(true);
-    assertThat(database.unrequestedWheelQueries().findRecentlyFinished(9))
+    assertThat(database.createUnrequestedWheelQueries().findRecentlyFinished(9))
         .map(WheelVerificationRow::version)
         .containsExactly("1.2");
   }
 
   @Test
-  void downgradesEquivalentResultWhenMachineCodeCheckIsOff() {
+  void hidesMachineCodeResultsWhenFeatureIsDisabled() {
     database.close();
     String databaseLocation = createDatabaseLocation();
     database = WheelVerificationDatabase.open(databaseLocation);
@@ -324,8 +324,8 @@ abstract class WheelVerificationDatabaseTest {
       int number, WheelMatchLevel result, MismatchOrFailureCause cause) {
     enqueueWheel(number, 0);
     WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
-    WheelToSdistStageResult outcome =
-        WheelToSdistStageResult.of(result, "", List.of(cause), List.of(), List.of());
+    WheelToSdistComparisonResult outcome =
+        WheelToSdistComparisonResult.of(result, "", List.of(cause), List.of(), List.of());
     database.saveResult(
         wheel,
         "a",
@@ -336,7 +336,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void fillsNotedColumnWhenMigratingFromSchemaVersion4() {
+  void migratesStoredResultsFromSchemaVersion4() {
     String databaseLocation = createDatabaseLocation();
     try (WheelVerificationDatabase oldDatabase = WheelVerificationDatabase.open(databaseLocation)) {
       for (String summary :
@@ -349,7 +349,7 @@ abstract class WheelVerificationDatabaseTest {
         oldDatabase.saveResult(
             oldDatabase.claimNext("a").orElseThrow(),
             "a",
-            WheelToSdistStageResult.of(WheelMatchLevel.REPACKED, ""),
+            WheelToSdistComparisonResult.of(WheelMatchLevel.REPACKED, ""),
             summary,
             false,
             "{}");

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.rebuild.VerificationStagesFixture;
+import org.asaman.proof.check.rebuild.PackageComparisonFixture;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +67,7 @@ class BuildBackendSimulatorPropertyTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void predictsWheelContentsOfRealBackendAndDetectsTampering(String backend) throws Exception {
+  void predictsWhichFilesRealBackendPutsInWheel(String backend) throws Exception {
     run(
         venvDirectory + "/bin/python",
         "src/test/python/random_projects.py",
@@ -114,9 +114,9 @@ class BuildBackendSimulatorPropertyTest {
     // The files that the wheel may or may not contain, depending on the backend version or the run.
     Set<String> optionalPaths = new HashSet<>();
     boolean isPredictionIncomplete;
-    try (SdistFileTree source = VerificationStagesFixture.sdist(store, sdist)) {
+    try (SdistFileTree source = PackageComparisonFixture.readSdist(store, sdist)) {
       PredictedWheelContents prediction =
-          StaticallyAnalyzedProject.analyze(source, VerificationStagesFixture.RELEASE)
+          StaticallyAnalyzedProject.analyze(source, PackageComparisonFixture.RELEASE)
               .predictedContents();
       sdistFiles = readAllFiles(source);
       isPredictionIncomplete = prediction.isIncomplete();
@@ -136,20 +136,20 @@ class BuildBackendSimulatorPropertyTest {
     }
     softly
         .assertThat(
-            describeFindings(VerificationStagesFixture.runQuickCheck(store, sdist, name, wheel)))
+            describeFindings(PackageComparisonFixture.runQuickCheck(store, sdist, name, wheel)))
         .as(description)
         .isEmpty();
     softly
         .assertThat(
             describeFindings(
-                VerificationStagesFixture.compareWithCommit(store, repository, sdist, wheel)))
+                PackageComparisonFixture.compareWithCommit(store, repository, sdist, wheel)))
         .as(description)
         .isEmpty();
     for (int i = 0; i < 8; i++) {
       Path tamperedWheel =
-          VerificationStagesFixture.writeZip(
+          PackageComparisonFixture.writeZip(
               tempDir, "", tamperWithWheel(wheel, sdistFiles, random));
-      if (VerificationStagesFixture.runQuickCheck(store, sdist, name, tamperedWheel).isEmpty()) {
+      if (PackageComparisonFixture.runQuickCheck(store, sdist, name, tamperedWheel).isEmpty()) {
         Map<String, String> acceptedFiles =
             excludePaths(optionalPaths, readInstalledFiles(tamperedWheel));
         // If the predicted file list is incomplete, the wheel may contain additional copies of
@@ -169,9 +169,9 @@ class BuildBackendSimulatorPropertyTest {
     Path modifiedSdist = project.resolve("changed/demo-1.0.tar.gz");
     Path modifiedWheel = project.resolve("changed/wheel.zip");
     if (Files.exists(modifiedWheel)
-        && VerificationStagesFixture.runQuickCheck(store, modifiedSdist, name, modifiedWheel)
+        && PackageComparisonFixture.runQuickCheck(store, modifiedSdist, name, modifiedWheel)
             .isEmpty()
-        && VerificationStagesFixture.compareWithCommit(
+        && PackageComparisonFixture.compareWithCommit(
                 store, repository, modifiedSdist, modifiedWheel)
             .isEmpty()) {
       // An sdist may legitimately omit files of the commit. Each file may therefore match the wheel
@@ -201,7 +201,8 @@ class BuildBackendSimulatorPropertyTest {
 
   private static List<String> describeFindings(List<VerificationFinding> findings) {
     return findings.stream()
-        .map(finding -> finding.path() + " " + ResultAndFindingFormatter.describeFinding(finding))
+        .map(
+            finding -> finding.path() + " " + VerificationMessageFormatter.describeFinding(finding))
         .toList();
   }
 
@@ -244,7 +245,7 @@ class BuildBackendSimulatorPropertyTest {
   private static Map<String, String> readInstalledFiles(Path wheel) {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {
       Map<String, String> files =
-          readAllFiles(tree.toInstalledLayout(VerificationStagesFixture.RELEASE));
+          readAllFiles(tree.toInstalledLayout(PackageComparisonFixture.RELEASE));
       files.keySet().removeIf(path -> path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
       return files;
     }

@@ -34,7 +34,7 @@ class SetupPyStaticEvaluatorTest {
   }
 
   @Test
-  void treatsConditionalRequirementAsPossibleButNotCertain() {
+  void marksRequirementInsideIfStatementAsUncertain() {
     assertThat(
             evaluateRequirements(
                 "r = ['a']|if sys.platform == 'win32':|  r += ['b']|setup(install_requires=r)"))

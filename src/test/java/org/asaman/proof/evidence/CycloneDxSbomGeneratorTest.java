@@ -30,21 +30,20 @@ final class CycloneDxSbomGeneratorTest {
 
   @TempDir Path wheelDirectory;
 
-  private static SbomWheelWithBuildInputs withBuildInputs(
+  private static SbomWheelEntry withBuildInputs(
       SbomPythonPackage wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
-    return new SbomWheelWithBuildInputs(
+    return new SbomWheelEntry(
         wheel, Optional.empty(), List.of(), toolchain, crates, List.of(), List.of(), false);
   }
 
-  private static CycloneDxSbomGenerator createGenerator(SbomWheelWithBuildInputs... wheels)
+  private static CycloneDxSbomGenerator createGenerator(SbomWheelEntry... wheels)
       throws InterruptedException {
     return new CycloneDxSbomGenerator(
         new CycloneDxSbomGenerator.Application("app", "2", List.of(Requirement.parse("web[db]"))),
         List.of(wheels));
   }
 
-  private static JsonNode generateSbom(SbomWheelWithBuildInputs... wheels)
-      throws InterruptedException {
+  private static JsonNode generateSbom(SbomWheelEntry... wheels) throws InterruptedException {
     return JsonMapper.shared().readTree(createGenerator(wheels).toJson("1", Optional.empty()));
   }
 
@@ -86,14 +85,14 @@ final class CycloneDxSbomGeneratorTest {
   }
 
   @Test
-  void listsBundledLibraryWithUpstreamNameCpeAndHash() throws Exception {
+  void listsBundledLibraryWithItsIdentifiersAndLicense() throws Exception {
     String embeddedSbom =
         """
         {"components": [{"name": "a", "purl": "pkg:pypi/a@1"},
           {"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1?channel=conda-forge", "licenses": [{"expression": "PostgreSQL"}]},
           {"name": "rare", "version": "2", "purl": "pkg:conda/rare@2?channel=conda-forge"}]}\
         """;
-    SbomWheelWithBuildInputs wheel =
+    SbomWheelEntry wheel =
         withBuildInputs(
             createWheel(
                 "a", "", embeddedSbom, Map.of("a.libs/libpq-0123abcd.so.5.18", new byte[1])),
@@ -110,16 +109,16 @@ final class CycloneDxSbomGeneratorTest {
         .contains("a.libs/libpq-0123abcd.so.5.18", Digest.of(new byte[1]).hash());
     assertThat(listDependencies(document, "pkg:pypi/a@1#"))
         .containsExactly("pkg:conda/libpq@18.1", "pkg:conda/rare@2");
-    assertThat(createGenerator(wheel).librariesWithoutCpe()).containsExactly("rare");
-    assertThat(createGenerator(wheel).wheelsWithMachineCode()).containsExactly(wheel.wheel());
+    assertThat(createGenerator(wheel).findLibrariesWithoutCpe()).containsExactly("rare");
+    assertThat(createGenerator(wheel).findWheelsWithMachineCode()).containsExactly(wheel.wheel());
   }
 
   @Test
-  void scansWheelWithoutValidSbomForNativeLibraries() throws Exception {
+  void findsNativeLibrariesWhenEmbeddedSbomIsInvalid() throws Exception {
     byte[] module =
         CompiledFileFixture.compileLibraryWithString(wheelDirectory, "inflate 1.3.1 Copyright");
-    SbomWheelWithBuildInputs wheel =
-        SbomWheelWithBuildInputs.withoutBuildInputs(
+    SbomWheelEntry wheel =
+        SbomWheelEntry.withoutBuildInputs(
             createWheel(
                 "a", "", "{", Map.of("a/fast.so", module, "a.libs/libpq-0123abcd.so.5.16", module)),
             true);
@@ -130,7 +129,7 @@ final class CycloneDxSbomGeneratorTest {
         .isEqualTo("a/fast.so");
     assertThat(findComponent(document, "postgresql").at("/hashes/0/content").asString())
         .isEqualTo(Digest.of(module).hash());
-    assertThat(createGenerator(wheel).librariesWithoutCpe())
+    assertThat(createGenerator(wheel).findLibrariesWithoutCpe())
         .containsExactly("postgresql (version unknown)");
   }
 
@@ -193,12 +192,9 @@ Requires-Dist: absent; extra ~= 'odd'
 """;
     JsonNode document =
         generateSbom(
-            SbomWheelWithBuildInputs.withoutBuildInputs(
-                createWheel("web", metadata, "", Map.of()), false),
-            SbomWheelWithBuildInputs.withoutBuildInputs(
-                createWheel("driver", "", "", Map.of()), false),
-            SbomWheelWithBuildInputs.withoutBuildInputs(
-                createWheel("linter", "", "", Map.of()), false));
+            SbomWheelEntry.withoutBuildInputs(createWheel("web", metadata, "", Map.of()), false),
+            SbomWheelEntry.withoutBuildInputs(createWheel("driver", "", "", Map.of()), false),
+            SbomWheelEntry.withoutBuildInputs(createWheel("linter", "", "", Map.of()), false));
     assertThat(listDependencies(document, "pkg:pypi/web@1#")).containsExactly("pkg:pypi/driver@1");
     assertThat(listDependencies(document, "application"))
         .containsExactly("pkg:pypi/linter@1", "pkg:pypi/web@1");
@@ -214,7 +210,7 @@ Requires-Dist: absent; extra ~= 'odd'
     JsonNode malformedComponent =
         findComponent(
             generateSbom(
-                SbomWheelWithBuildInputs.withoutBuildInputs(
+                SbomWheelEntry.withoutBuildInputs(
                     createWheel("a", "", embeddedSbom, Map.of()), true)),
             "odd");
     assertThat(malformedComponent.propertyNames())
@@ -224,7 +220,7 @@ Requires-Dist: absent; extra ~= 'odd'
   }
 
   @Test
-  void listsBuildToolsSeparatelyFromShippedComponents() throws Exception {
+  void listsBuildDependenciesSeparatelyFromShippedComponents() throws Exception {
     String hash = "a".repeat(64);
     List<CondaPackage> toolchain =
         List.of(
@@ -238,13 +234,14 @@ Requires-Dist: absent; extra ~= 'odd'
                 List.of()));
 
     assertThat(document.path("components").findValuesAsString("name")).containsExactly("a");
-    JsonNode buildTools = document.at("/formulation/0/components");
-    assertThat(buildTools.findValuesAsString("scope")).containsExactly("excluded", "excluded");
-    assertThat(buildTools.findValuesAsString("name"))
+    JsonNode buildDependencies = document.at("/formulation/0/components");
+    assertThat(buildDependencies.findValuesAsString("scope"))
+        .containsExactly("excluded", "excluded");
+    assertThat(buildDependencies.findValuesAsString("name"))
         .containsExactly("gcc_impl_linux-64", "odd.conda");
-    assertThat(buildTools.findValuesAsString("purl"))
+    assertThat(buildDependencies.findValuesAsString("purl"))
         .containsExactly("pkg:conda/gcc_impl_linux-64@14.2.0?channel=conda-forge");
-    assertThat(buildTools.findValuesAsString("content")).containsExactly(hash, hash);
+    assertThat(buildDependencies.findValuesAsString("content")).containsExactly(hash, hash);
   }
 
   @Test

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Generates the fixtures of [TrustedBuilderVoteCollectorTest]: two public keys, and attestations
+/// Generates the fixtures of [TrustedAttestationFetcherTest]: two public keys, and attestations
 /// that each have one defect, stored as `KIND/ERROR_CODE/CASE.json`.
 ///
 /// After the attestation format changes, run this class with the fixture directory as its argument.
@@ -49,7 +49,7 @@ final class InvalidAttestationGenerator {
   }
 
   /// Returns a valid, unsigned in-toto statement for a build or rebuild of the test wheel.
-  private ObjectNode createValidStatement(BuildType kind) {
+  private ObjectNode createValidStatement(BuildType buildType) {
     RebuildRecipe recipe =
         RebuildRecipe.fromJson(
             JSON.readTree(
@@ -66,7 +66,7 @@ final class InvalidAttestationGenerator {
             recipe,
             new RebuiltWheelInfo(
                 WHEEL_FILE_NAME,
-                kind == BuildType.BUILD ? WHEEL_SHA256 : REBUILT_SHA256,
+                buildType == BuildType.BUILD ? WHEEL_SHA256 : REBUILT_SHA256,
                 "4".repeat(64),
                 java.util.List.of(),
                 java.util.List.of()),
@@ -82,15 +82,15 @@ final class InvalidAttestationGenerator {
                 Optional.empty()),
             new AttestationAuthor(Optional.of(builderKey), "asaman 1.0", SIGNING_TIME));
     ObjectNode statement = (ObjectNode) JSON.readTree(provenance.toJson());
-    if (kind == BuildType.BUILD) {
-      buildDefinition(statement).put("buildType", kind.uri());
-      runDetails(statement).remove("byproducts");
+    if (buildType == BuildType.BUILD) {
+      getBuildDefinition(statement).put("buildType", buildType.uri());
+      getRunDetails(statement).remove("byproducts");
       String inputs =
           BuildRecord.read(
                   Path.of("src/test/released/58ef1363/wheels/tiny-1.0-py3-none-any.whl.build.json"))
               .inputsJson()
               .toString();
-      buildDefinition(statement)
+      getBuildDefinition(statement)
           .set("internalParameters", JSON.readTree(inputs.replace("tiny", "tool")));
     }
     return statement;
@@ -110,27 +110,27 @@ final class InvalidAttestationGenerator {
     return (ObjectNode) node.at(pointer);
   }
 
-  private static ObjectNode buildDefinition(JsonNode statement) {
+  private static ObjectNode getBuildDefinition(JsonNode statement) {
     return objectAt(statement, "/predicate/buildDefinition");
   }
 
-  private static ObjectNode runDetails(JsonNode statement) {
+  private static ObjectNode getRunDetails(JsonNode statement) {
     return objectAt(statement, "/predicate/runDetails");
   }
 
-  private static ObjectNode subject(JsonNode statement) {
+  private static ObjectNode getSubject(JsonNode statement) {
     return objectAt(statement, "/subject/0");
   }
 
-  private static ObjectNode envelope(JsonNode bundle) {
+  private static ObjectNode getEnvelope(JsonNode bundle) {
     return objectAt(bundle, "/dsseEnvelope");
   }
 
-  private static ObjectNode signature(JsonNode bundle) {
+  private static ObjectNode getSignature(JsonNode bundle) {
     return objectAt(bundle, "/dsseEnvelope/signatures/0");
   }
 
-  private static String base64(byte[] bytes) {
+  private static String encodeBase64(byte[] bytes) {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
@@ -154,9 +154,9 @@ final class InvalidAttestationGenerator {
             """
                 .formatted(
                     builderKey.verifyingKey().id(),
-                    base64(payload),
+                    encodeBase64(payload),
                     type,
-                    base64(builderKey.sign(encodeForDsseSigning(type, payload)))));
+                    encodeBase64(builderKey.sign(encodeForDsseSigning(type, payload)))));
   }
 
   private void writeFixture(String name, byte[] content) throws IOException {
@@ -167,12 +167,12 @@ final class InvalidAttestationGenerator {
 
   /// Writes a fixture whose in-toto statement is modified before signing, so that the signature is
   /// valid.
-  private void writeModifiedStatement(BuildType kind, String name, Consumer<ObjectNode> change)
+  private void writeModifiedStatement(BuildType buildType, String name, Consumer<ObjectNode> change)
       throws IOException {
-    ObjectNode statement = createValidStatement(kind);
+    ObjectNode statement = createValidStatement(buildType);
     change.accept(statement);
     writeFixture(
-        kind.label + "/" + name,
+        buildType.label + "/" + name,
         createSignedBundle(statement.toString().getBytes(UTF_8)).toString().getBytes(UTF_8));
   }
 
@@ -244,10 +244,10 @@ final class InvalidAttestationGenerator {
             objectAt(bundle, "/verificationMaterial/publicKey")
                 .put("rawBytes", otherKey.verifyingKey().toString()));
     writeModifiedBundle(
-        "unknown-field/in-envelope", bundle -> envelope(bundle).put("payload2", "AA=="));
+        "unknown-field/in-envelope", bundle -> getEnvelope(bundle).put("payload2", "AA=="));
     writeModifiedBundle(
         "unknown-field/key-id",
-        bundle -> signature(bundle).put("keyid", builderKey.verifyingKey().id()));
+        bundle -> getSignature(bundle).put("keyid", builderKey.verifyingKey().id()));
     writeModifiedBundle(
         "wrong-key/missing",
         bundle -> objectAt(bundle, "/verificationMaterial/publicKey").remove("hint"));
@@ -262,45 +262,54 @@ final class InvalidAttestationGenerator {
         bundle ->
             objectAt(bundle, "/verificationMaterial/publicKey")
                 .put("hint", builderKey.verifyingKey().id().toUpperCase(java.util.Locale.ROOT)));
-    writeModifiedBundle("payload-type/missing", bundle -> envelope(bundle).remove("payloadType"));
     writeModifiedBundle(
-        "payload-type/text", bundle -> envelope(bundle).put("payloadType", "text/plain"));
+        "payload-type/missing", bundle -> getEnvelope(bundle).remove("payloadType"));
+    writeModifiedBundle(
+        "payload-type/text", bundle -> getEnvelope(bundle).put("payloadType", "text/plain"));
     writeModifiedBundle(
         "payload-type/signed-as-text",
         bundle -> {
-          byte[] payload = Base64.getDecoder().decode(envelope(bundle).path("payload").asString());
-          envelope(bundle).put("payloadType", "text/plain");
-          signature(bundle)
-              .put("sig", base64(builderKey.sign(encodeForDsseSigning("text/plain", payload))));
+          byte[] payload =
+              Base64.getDecoder().decode(getEnvelope(bundle).path("payload").asString());
+          getEnvelope(bundle).put("payloadType", "text/plain");
+          getSignature(bundle)
+              .put(
+                  "sig",
+                  encodeBase64(builderKey.sign(encodeForDsseSigning("text/plain", payload))));
         });
-    writeModifiedBundle("encoding/payload", bundle -> envelope(bundle).put("payload", "{}"));
+    writeModifiedBundle("encoding/payload", bundle -> getEnvelope(bundle).put("payload", "{}"));
     writeModifiedBundle(
         "encoding/payload-with-line-end",
         bundle ->
-            envelope(bundle).put("payload", envelope(bundle).path("payload").asString() + "\n"));
+            getEnvelope(bundle)
+                .put("payload", getEnvelope(bundle).path("payload").asString() + "\n"));
     writeModifiedBundle(
-        "encoding/signature", bundle -> signature(bundle).put("sig", "no signature"));
+        "encoding/signature", bundle -> getSignature(bundle).put("sig", "no signature"));
     writeModifiedBundle(
-        "encoding/signature-for-urls", bundle -> signature(bundle).put("sig", "-_-_"));
+        "encoding/signature-for-urls", bundle -> getSignature(bundle).put("sig", "-_-_"));
   }
 
   private void writeInvalidSignatures() throws IOException {
-    writeModifiedBundle("signatures/missing", bundle -> envelope(bundle).remove("signatures"));
-    writeModifiedBundle("signatures/none", bundle -> envelope(bundle).putArray("signatures"));
+    writeModifiedBundle("signatures/missing", bundle -> getEnvelope(bundle).remove("signatures"));
+    writeModifiedBundle("signatures/none", bundle -> getEnvelope(bundle).putArray("signatures"));
     writeModifiedBundle(
         "signatures/object",
-        bundle -> envelope(bundle).set("signatures", signature(bundle).deepCopy()));
+        bundle -> getEnvelope(bundle).set("signatures", getSignature(bundle).deepCopy()));
     writeModifiedBundle(
         "signatures/the-same-twice",
         bundle ->
-            ((ArrayNode) envelope(bundle).path("signatures")).add(signature(bundle).deepCopy()));
+            ((ArrayNode) getEnvelope(bundle).path("signatures"))
+                .add(getSignature(bundle).deepCopy()));
     writeModifiedBundle(
         "signatures/bad-before-good",
         bundle ->
-            ((ArrayNode) envelope(bundle).path("signatures")).insertObject(0).put("sig", "AAAA"));
+            ((ArrayNode) getEnvelope(bundle).path("signatures"))
+                .insertObject(0)
+                .put("sig", "AAAA"));
     writeModifiedBundle(
         "signatures/bad-after-good",
-        bundle -> ((ArrayNode) envelope(bundle).path("signatures")).addObject().put("sig", "AAAA"));
+        bundle ->
+            ((ArrayNode) getEnvelope(bundle).path("signatures")).addObject().put("sig", "AAAA"));
     writeForgedSignature("missing", (_, _) -> new byte[0]);
     writeForgedSignature(
         "one-bit-changed",
@@ -325,14 +334,15 @@ final class InvalidAttestationGenerator {
     writeModifiedBundle(
         "bad-signature/payload-changed",
         bundle ->
-            envelope(bundle)
+            getEnvelope(bundle)
                 .put(
                     "payload",
-                    base64(createValidStatement(BuildType.REBUILD).toString().getBytes(UTF_8))));
+                    encodeBase64(
+                        createValidStatement(BuildType.REBUILD).toString().getBytes(UTF_8))));
     writeModifiedBundle(
-        "bad-signature/payload-empty", bundle -> envelope(bundle).put("payload", ""));
+        "bad-signature/payload-empty", bundle -> getEnvelope(bundle).put("payload", ""));
     writeModifiedBundle(
-        "bad-signature/payload-missing", bundle -> envelope(bundle).remove("payload"));
+        "bad-signature/payload-missing", bundle -> getEnvelope(bundle).remove("payload"));
   }
 
   private interface SignatureForger {
@@ -343,10 +353,11 @@ final class InvalidAttestationGenerator {
     writeModifiedBundle(
         "bad-signature/" + name,
         bundle -> {
-          byte[] payload = Base64.getDecoder().decode(envelope(bundle).path("payload").asString());
+          byte[] payload =
+              Base64.getDecoder().decode(getEnvelope(bundle).path("payload").asString());
           byte[] validSignature =
-              Base64.getDecoder().decode(signature(bundle).path("sig").asString());
-          signature(bundle).put("sig", base64(forger.forge(payload, validSignature)));
+              Base64.getDecoder().decode(getSignature(bundle).path("sig").asString());
+          getSignature(bundle).put("sig", encodeBase64(forger.forge(payload, validSignature)));
         });
   }
 
@@ -379,7 +390,7 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "unknown-field/in-subject",
-        statement -> subject(statement).put("uri", "pkg:pypi/tool@1.0"));
+        statement -> getSubject(statement).put("uri", "pkg:pypi/tool@1.0"));
     writeModifiedStatement(
         BuildType.BUILD,
         "unknown-field/weak-digest",
@@ -391,19 +402,19 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "subject/two",
-        statement -> ((ArrayNode) statement.path("subject")).add(subject(statement).deepCopy()));
+        statement -> ((ArrayNode) statement.path("subject")).add(getSubject(statement).deepCopy()));
     writeModifiedStatement(
-        BuildType.BUILD, "subject/no-name", statement -> subject(statement).remove("name"));
+        BuildType.BUILD, "subject/no-name", statement -> getSubject(statement).remove("name"));
     writeModifiedStatement(
         BuildType.BUILD,
         "subject/path",
-        statement -> subject(statement).put("name", "../" + WHEEL_FILE_NAME));
+        statement -> getSubject(statement).put("name", "../" + WHEEL_FILE_NAME));
     writeModifiedStatement(
         BuildType.BUILD,
         "subject/source-distribution",
-        statement -> subject(statement).put("name", "tool-1.0.tar.gz"));
+        statement -> getSubject(statement).put("name", "tool-1.0.tar.gz"));
     writeModifiedStatement(
-        BuildType.BUILD, "subject/no-digest", statement -> subject(statement).remove("digest"));
+        BuildType.BUILD, "subject/no-digest", statement -> getSubject(statement).remove("digest"));
     writeModifiedStatement(
         BuildType.BUILD,
         "subject/short-digest",
@@ -428,15 +439,16 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "build-type/rebuild",
-        statement -> buildDefinition(statement).put("buildType", BuildType.REBUILD.uri()));
+        statement -> getBuildDefinition(statement).put("buildType", BuildType.REBUILD.uri()));
     writeModifiedStatement(
         BuildType.BUILD,
         "build-type/of-another-program",
-        statement -> buildDefinition(statement).put("buildType", "https://example.org/build/v1"));
+        statement ->
+            getBuildDefinition(statement).put("buildType", "https://example.org/build/v1"));
     writeModifiedStatement(
         BuildType.BUILD,
         "build-type/missing",
-        statement -> buildDefinition(statement).remove("buildType"));
+        statement -> getBuildDefinition(statement).remove("buildType"));
     writeModifiedStatement(
         BuildType.BUILD,
         "builder/another",
@@ -446,25 +458,27 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "record-alone/older-rules",
-        statement -> runDetails(statement).withObject("/builder/version").put("rules", "9"));
+        statement -> getRunDetails(statement).withObject("/builder/version").put("rules", "9"));
     writeModifiedStatement(
         BuildType.BUILD,
         "settings/variable",
         statement ->
-            buildDefinition(statement)
+            getBuildDefinition(statement)
                 .withObject("/internalParameters/environment")
                 .put("CFLAGS", "-Dmarker"));
     writeModifiedStatement(
-        BuildType.BUILD, "builder/missing", statement -> runDetails(statement).remove("builder"));
+        BuildType.BUILD,
+        "builder/missing",
+        statement -> getRunDetails(statement).remove("builder"));
     writeModifiedStatement(
         BuildType.BUILD,
         "action/no-inputs",
-        statement -> buildDefinition(statement).remove("resolvedDependencies"));
+        statement -> getBuildDefinition(statement).remove("resolvedDependencies"));
     writeModifiedStatement(
         BuildType.BUILD,
         "action/missing",
         statement ->
-            ((ArrayNode) buildDefinition(statement).path("resolvedDependencies")).remove(1));
+            ((ArrayNode) getBuildDefinition(statement).path("resolvedDependencies")).remove(1));
     writeModifiedStatement(
         BuildType.BUILD,
         "action/no-digest",
@@ -486,7 +500,7 @@ final class InvalidAttestationGenerator {
             objectAt(statement, "/predicate/buildDefinition/internalParameters")
                 .put("network", true));
     writeModifiedStatement(
-        BuildType.BUILD, "time/missing", statement -> runDetails(statement).remove("metadata"));
+        BuildType.BUILD, "time/missing", statement -> getRunDetails(statement).remove("metadata"));
     writeModifiedStatement(
         BuildType.BUILD,
         "time/no-time",
@@ -513,7 +527,7 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "source/missing",
-        statement -> buildDefinition(statement).remove("externalParameters"));
+        statement -> getBuildDefinition(statement).remove("externalParameters"));
     writeModifiedStatement(
         BuildType.BUILD,
         "source/another",
@@ -529,15 +543,15 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.BUILD,
         "other-file/later-version",
-        statement -> subject(statement).put("name", "tool-1.1-py3-none-any.whl"));
+        statement -> getSubject(statement).put("name", "tool-1.1-py3-none-any.whl"));
     writeModifiedStatement(
         BuildType.BUILD,
         "other-file/other-project",
-        statement -> subject(statement).put("name", "t00l-1.0-py3-none-any.whl"));
+        statement -> getSubject(statement).put("name", "t00l-1.0-py3-none-any.whl"));
     writeModifiedStatement(
         BuildType.BUILD,
         "other-file/other-python",
-        statement -> subject(statement).put("name", "tool-1.0-py2-none-any.whl"));
+        statement -> getSubject(statement).put("name", "tool-1.0-py2-none-any.whl"));
   }
 
   private void writeInvalidRebuildResults() throws IOException {
@@ -545,16 +559,16 @@ final class InvalidAttestationGenerator {
     writeModifiedStatement(
         BuildType.REBUILD,
         "build-type/build",
-        statement -> buildDefinition(statement).put("buildType", BuildType.BUILD.uri()));
+        statement -> getBuildDefinition(statement).put("buildType", BuildType.BUILD.uri()));
     writeModifiedStatement(
         BuildType.REBUILD,
         "result/missing",
-        statement -> runDetails(statement).remove("byproducts"));
+        statement -> getRunDetails(statement).remove("byproducts"));
     writeModifiedStatement(
         BuildType.REBUILD,
         "result/two-files",
         statement ->
-            ((ArrayNode) runDetails(statement).path("byproducts"))
+            ((ArrayNode) getRunDetails(statement).path("byproducts"))
                 .add(objectAt(statement, publishedWheelPointer).deepCopy()));
     writeModifiedStatement(
         BuildType.REBUILD,

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class SlowestReleaseFirstSchedulerTest {
   @Test
-  void startsNativeAndLargePackagesFirstButKeepsResultOrder(@TempDir Path tempDir)
-      throws InterruptedException {
+  void startsNativeAndLargePackagesFirst(@TempDir Path tempDir) throws InterruptedException {
     try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"))) {
       List<ReleaseVerificationPlan> plans =
           List.of(

@@ -27,20 +27,20 @@ class VerifiedFileCheckTest {
       "verified: is not up to date; see what changed, then run asaman-generate r.txt";
 
   @TempDir private Path tempDir;
-  private TestWheels wheels;
+  private TestWheelWriter wheelWriter;
   private OutputFormat format = OutputFormat.REQUIREMENTS;
 
   @BeforeEach
   void makeWheels() throws IOException {
-    wheels = new TestWheels(tempDir.resolve("wheels"));
-    wheels.add("foo", "1.0");
-    wheels.add("foo", "2.0");
-    wheels.add("bar", "1.0");
+    wheelWriter = new TestWheelWriter(tempDir.resolve("wheels"));
+    wheelWriter.add("foo", "1.0");
+    wheelWriter.add("foo", "2.0");
+    wheelWriter.add("bar", "1.0");
   }
 
   @ParameterizedTest
   @EnumSource
-  void acceptsFreshlyGeneratedFileAsUpToDate(OutputFormat outputFormat) throws IOException {
+  void acceptsFreshlyGeneratedRequirementsAsUpToDate(OutputFormat outputFormat) throws IOException {
     format = outputFormat;
     writeRequirementsAndGenerate("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1\n");
 
@@ -51,14 +51,14 @@ class VerifiedFileCheckTest {
   @EnumSource
   void listsEachOutdatedRequirementWithReason(OutputFormat outputFormat) throws IOException {
     format = outputFormat;
-    wheels.add("same", "1.0");
-    wheels.add("marked", "1.0");
-    Path changedWheel = wheels.add("changed", "1.0");
+    wheelWriter.add("same", "1.0");
+    wheelWriter.add("marked", "1.0");
+    Path changedWheel = wheelWriter.add("changed", "1.0");
     writeRequirementsAndGenerate("foo==1.0\nbar==1.0\nsame==1.0\nmarked==1.0\nchanged==1.0\n");
 
     Files.delete(changedWheel);
-    wheels.add("changed-1.0-1-py3-none-any.whl", "changed", "1.0");
-    wheels.add("new", "3.0");
+    wheelWriter.add("changed-1.0-1-py3-none-any.whl", "changed", "1.0");
+    wheelWriter.add("new", "3.0");
     writeRequirements(
         "foo==2.0\nnew==3.0\nsame==1.0\nmarked==1.0 ; os_name == 'posix'\nchanged==1.0\n");
 
@@ -84,7 +84,7 @@ class VerifiedFileCheckTest {
   }
 
   @Test
-  void failsWhenGeneratedFileIsMissing() throws IOException {
+  void failsWhenPinnedRequirementsFileIsMissing() throws IOException {
     writeRequirements("foo==1.0\n");
 
     assertThat(captureErrorLines())
@@ -109,7 +109,7 @@ class VerifiedFileCheckTest {
     writeRequirementsAndGenerate("");
     StringBuilder lines = new StringBuilder();
     for (int i = 10; i < 25; i++) {
-      wheels.add("p" + i, "1");
+      wheelWriter.add("p" + i, "1");
       lines.append("p").append(i).append("==1\n");
     }
     writeRequirements(lines.toString());
@@ -139,7 +139,7 @@ class VerifiedFileCheckTest {
   }
 
   @Test
-  void treatsRequirementWithoutHashAsMissingWheel() throws IOException {
+  void rejectsPinnedRequirementWithoutHash() throws IOException {
     writeRequirements("foo==1.0\n");
     Files.writeString(outputPath(), "foo==1.0\n");
 

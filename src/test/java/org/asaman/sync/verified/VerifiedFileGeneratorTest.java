@@ -1,6 +1,6 @@
 package org.asaman.sync.verified;
 
-import static org.asaman.sync.verified.TestWheels.hash;
+import static org.asaman.sync.verified.TestWheelWriter.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -27,34 +27,34 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class VerifiedFileGeneratorTest {
   @TempDir private Path tempDir;
-  private TestWheels wheels;
+  private TestWheelWriter wheelWriter;
   private final List<ProgressEvent> events = new ArrayList<>();
 
   @BeforeEach
   void setUpWheelDirectory() {
-    wheels = new TestWheels(tempDir.resolve("wheels"));
+    wheelWriter = new TestWheelWriter(tempDir.resolve("wheels"));
   }
 
   @Test
   void matchesWheelsByNormalizedProjectName() throws IOException {
     for (String name : new String[] {"foo", "gamma.core", "A_.b", "Ruamel_Yaml"}) {
-      wheels.add(name.replace("_.", "_"), "1.0");
+      wheelWriter.add(name.replace("_.", "_"), "1.0");
     }
     Files.move(
         tempDir.resolve("wheels/A_b-1.0-py3-none-any.whl"),
         tempDir.resolve("wheels/a_b-1.0-py3-none-any.whl"));
-    wheels.add("a_b-1.0-py3-none-any.whl", "A_.b", "1.0");
+    wheelWriter.add("a_b-1.0-py3-none-any.whl", "A_.b", "1.0");
     writeRequirements("FOO==1.0\ngamma-core==1.0\nA_.b==1.0\nruamel.yaml==1.0\n");
     assertThat(generatePinnedRequirements())
         .containsExactly("a-b==1.0", "foo==1.0", "gamma-core==1.0", "ruamel-yaml==1.0");
   }
 
   @Test
-  void listsOnlyHashOfWheelWithExactPinnedVersion() throws IOException {
-    Path exactVersionWheel = wheels.add("foo", "1.0");
+  void omitsHashesOfOtherVersionsOfPinnedPackage() throws IOException {
+    Path exactVersionWheel = wheelWriter.add("foo", "1.0");
     for (String otherVersion :
         new String[] {"1.0.1", "1.0.post1", "1.0rc1", "1.0+local", "1.01", "10", "1.0.dev0"}) {
-      wheels.add("foo", otherVersion);
+      wheelWriter.add("foo", otherVersion);
     }
     writeRequirements("foo==1.0\n");
     assertThat(generate().toText()).contains(hash(exactVersionWheel)).containsOnlyOnce("--hash");
@@ -62,8 +62,8 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void doesNotMatchWheelVersionByPrefix() throws IOException {
-    wheels.add("foo", "1.0.1");
-    wheels.add("bar", "1.10");
+    wheelWriter.add("foo", "1.0.1");
+    wheelWriter.add("bar", "1.10");
     writeRequirements("foo==1.0\nbar==1.1\n");
     assertThat(captureErrorLines())
         .containsExactly(
@@ -75,11 +75,11 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void normalizesVersionsInRequirements() throws IOException {
-    wheels.add("a", "1");
-    wheels.add("b", "2.0rc1");
-    wheels.add("c", "1.0.post1");
-    wheels.add("d", "1.0+deb.1");
-    wheels.add("e", "2.0.dev5");
+    wheelWriter.add("a", "1");
+    wheelWriter.add("b", "2.0rc1");
+    wheelWriter.add("c", "1.0.post1");
+    wheelWriter.add("d", "1.0+deb.1");
+    wheelWriter.add("e", "2.0.dev5");
     writeRequirements("a == v1.0.0\nb (==2.0-RC.1)\nc==01.0-1\nd===1.0+DEB_1\ne==2.0dev5\n");
     assertThat(generatePinnedRequirements())
         .containsExactly("a==1.0.0", "b==2.0rc1", "c==1.0.post1", "d==1.0+deb.1", "e==2.0.dev5");
@@ -87,8 +87,8 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void rejectsWheelOwnedByAnotherUserInSharedDirectory() throws IOException {
-    Path otherUsersWheel = wheels.add("foo", "1.0");
-    Path currentUsersWheel = wheels.add("bar", "1.0");
+    Path otherUsersWheel = wheelWriter.add("foo", "1.0");
+    Path currentUsersWheel = wheelWriter.add("bar", "1.0");
     writeRequirements("foo==1.0\nbar==1.0\n");
     OtherUser.owns(otherUsersWheel);
     assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
@@ -106,7 +106,7 @@ class VerifiedFileGeneratorTest {
   /// Simulates another user creating `/tmp/wheels` before the current user does.
   @Test
   void rejectsWheelInDirectoryOwnedByAnotherUser() throws IOException {
-    Path otherUsersWheel = wheels.add("foo", "1.0");
+    Path otherUsersWheel = wheelWriter.add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     OtherUser.owns(otherUsersWheel);
     OtherUser.owns(tempDir.resolve("wheels"));
@@ -120,7 +120,7 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void preservesExtrasAndMarkersOfRequirement() throws IOException {
-    Path wheel = wheels.add("foo", "1.0");
+    Path wheel = wheelWriter.add("foo", "1.0");
     writeRequirements("foo[b,A] == 1.0 ; os_name == 'nt' and (extra == 'x' or os_name == 'q')\n");
     assertThat(generate().toText())
         .endsWith(
@@ -134,9 +134,9 @@ class VerifiedFileGeneratorTest {
   void listsSortedHashesOfAllWheelsOfPinnedVersion() throws IOException {
     List<String> hashes =
         List.of(
-            hash(wheels.add("foo-1.0-cp311-cp311-linux_x86_64.whl", "foo", "1.0")),
-            hash(wheels.add("foo-1.0.0-2-cp312-cp312-linux_x86_64.whl", "foo", "1.0.0")),
-            hash(wheels.add("Foo-1.0-py3-none-any.whl", "Foo", "1.0")));
+            hash(wheelWriter.add("foo-1.0-cp311-cp311-linux_x86_64.whl", "foo", "1.0")),
+            hash(wheelWriter.add("foo-1.0.0-2-cp312-cp312-linux_x86_64.whl", "foo", "1.0.0")),
+            hash(wheelWriter.add("Foo-1.0-py3-none-any.whl", "Foo", "1.0")));
     writeRequirements("foo==1.0\n");
     assertThat(generate().toText())
         .endsWith(
@@ -152,14 +152,14 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void skipsExcludedProjectsByFullNameRatherThanPrefix() throws IOException {
-    wheels.add("foo_bar", "1.0");
+    wheelWriter.add("foo_bar", "1.0");
     writeRequirements("foo==1.0\nfoo-bar==1.0\nBaz_Qux==1\n");
     assertThat(generatePinnedRequirements("foo", "baz-qux")).containsExactly("foo-bar==1.0");
   }
 
   @Test
-  void omitsRequirementWithoutWheelOnlyIfMarkerIsFalse() throws IOException {
-    wheels.add("bar", "1.0");
+  void toleratesMissingWheelForRequirementOfOtherPlatform() throws IOException {
+    wheelWriter.add("bar", "1.0");
     writeRequirements("foo==1.0 ; os_name == 'nt'\nbar==1.0 ; os_name == 'nt'\n");
     assertThat(generatePinnedRequirements()).containsExactly("bar==1.0; os_name == \"nt\"");
     assertThat(events)
@@ -176,8 +176,8 @@ class VerifiedFileGeneratorTest {
   void rejectsCorruptWheelAndWheelWithMismatchedMetadata() throws IOException {
     Files.createDirectories(tempDir.resolve("wheels"));
     Files.writeString(tempDir.resolve("wheels/foo-1.0-py3-none-any.whl"), "no zip");
-    wheels.add("bar-1.0-py3-none-any.whl", "evil", "1.0");
-    wheels.add("baz-1.0-py3-none-any.whl", "baz", "1.1");
+    wheelWriter.add("bar-1.0-py3-none-any.whl", "evil", "1.0");
+    wheelWriter.add("baz-1.0-py3-none-any.whl", "baz", "1.1");
     writeRequirements("foo==1.0\nbar==1.0\nbaz==1.0\nfoo==1.0\n");
     assertThat(captureErrorLines())
         .hasSize(3)
@@ -204,9 +204,9 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void inlinesIncludedRequirementsAndAppliesConstraints() throws IOException {
-    wheels.add("foo", "1.0");
-    wheels.add("foo", "2.0");
-    wheels.add("bar", "1.0");
+    wheelWriter.add("foo", "1.0");
+    wheelWriter.add("foo", "2.0");
+    wheelWriter.add("bar", "1.0");
     Files.writeString(tempDir.resolve("n.txt"), "bar==1.0\n");
     Files.writeString(tempDir.resolve("c.txt"), "foo<2\nunused==1\n");
     writeRequirements("-r n.txt\n-c c.txt\nfoo\nbar==1.0\n");
@@ -215,9 +215,9 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void pinsVersionRangeToNewestAllowedWheel() throws IOException {
-    wheels.add("foo", "1.0");
-    wheels.add("foo", "1.5");
-    wheels.add("foo", "2.0rc1");
+    wheelWriter.add("foo", "1.0");
+    wheelWriter.add("foo", "1.5");
+    wheelWriter.add("foo", "2.0rc1");
     writeRequirements("foo>=1\n");
     assertThat(generatePinnedRequirements()).containsExactly("foo==1.5");
     writeRequirements("--pre\nfoo>=1\n");
@@ -226,9 +226,9 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void matchesUrlAndArchiveRequirementsToWheelsByName() throws IOException {
-    wheels.add("foo_bar", "1.0");
-    wheels.add("baz", "2.0");
-    wheels.add("qux", "3.0");
+    wheelWriter.add("foo_bar", "1.0");
+    wheelWriter.add("baz", "2.0");
+    wheelWriter.add("qux", "3.0");
     Files.writeString(tempDir.resolve("baz-2.0.tar.gz"), "");
     writeRequirements(
         """
@@ -238,7 +238,7 @@ class VerifiedFileGeneratorTest {
         """);
     assertThat(generatePinnedRequirements())
         .containsExactly("baz[x]==2.0; os_name == \"posix\"", "foo-bar==1.0", "qux==3.0");
-    wheels.add("qux", "4.0");
+    wheelWriter.add("qux", "4.0");
     writeRequirements("https://h.example/main.zip\nqux @ https://h.example/archive/main.zip\n");
     assertThat(captureErrorLines())
         .containsExactly(
@@ -247,7 +247,7 @@ class VerifiedFileGeneratorTest {
   }
 
   @Test
-  void preservesPipOptionsExceptNoBinary() throws IOException {
+  void copiesPipIndexOptionsToOutput() throws IOException {
     Files.createDirectories(tempDir.resolve("sub/links"));
     Files.writeString(tempDir.resolve("sub/n.txt"), "--find-links links\n--pre\n");
     writeRequirements(
@@ -272,8 +272,8 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void generatesSameOutputRegardlessOfRequirementOrder() throws IOException {
-    wheels.add("foo", "1.0");
-    wheels.add("bar", "1.0");
+    wheelWriter.add("foo", "1.0");
+    wheelWriter.add("bar", "1.0");
     writeRequirements("foo==1.0\nbar==1.0 ; os_name == 'posix'\nbar==1.0\nfoo[x]==1.0\n");
     String firstOutput = generate().toText();
     writeRequirements("# other\nfoo[x]==1.0\nbar==1.0\n\nFoo == 1.0\nBAR==1.0;os_name=='posix'\n");
@@ -284,7 +284,7 @@ class VerifiedFileGeneratorTest {
   @EnumSource
   void writesForwardSlashPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
     Path directory = style.newFolder();
-    Path wheel = new TestWheels(directory.resolve("wheels")).add("foo", "1.0");
+    Path wheel = new TestWheelWriter(directory.resolve("wheels")).add("foo", "1.0");
     Files.createDirectories(directory.resolve("in/links"));
     Path input = Files.writeString(directory.resolve("in/r.txt"), "--find-links links\nfoo==1.0\n");
     Path outputPath = directory.resolve("verified-r.txt");
@@ -309,7 +309,7 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void reportsIgnoredWheelWithInvalidFileName() throws IOException {
-    wheels.add("foo", "1.0");
+    wheelWriter.add("foo", "1.0");
     Files.writeString(tempDir.resolve("wheels/nonsense.whl"), "");
     writeRequirements("foo==1.0\n");
     generate();
@@ -354,8 +354,8 @@ class VerifiedFileGeneratorTest {
 
   @Test
   void matchesPinnedVersionToWheelWithLocalVersionSuffix() throws IOException {
-    wheels.add("foo", "1.0+local");
-    wheels.add("foo", "1.0.1");
+    wheelWriter.add("foo", "1.0+local");
+    wheelWriter.add("foo", "1.0.1");
     writeRequirements("foo==1.0\n");
     assertThat(generatePinnedRequirements()).containsExactly("foo==1.0+local");
   }

@@ -55,8 +55,10 @@ final class AcceptFindingsOptions {
 
   /// Updates each project's accepted-findings file: adds the findings that the user accepts now,
   /// and removes obsolete entries.
-  void run(
-      MultiProjectVerificationPolicy projectPolicies, VerificationRunResult run, Console console) {
+  void updateAcceptedFindings(
+      MultiProjectVerificationPolicy projectPolicies,
+      VerificationRunResult verification,
+      Console console) {
     AcceptFindingsPrompt prompt =
         new AcceptFindingsPrompt(
             console, new BufferedReader(new InputStreamReader(System.in, UTF_8)));
@@ -67,7 +69,7 @@ final class AcceptFindingsOptions {
           console.status("for " + project.file() + ":");
         }
         updateProjectFindings(
-            project, projectPolicies.createUpdatePlanner(project, run), prompt, console);
+            project, projectPolicies.createUpdatePlanner(project, verification), prompt, console);
       }
     }
   }

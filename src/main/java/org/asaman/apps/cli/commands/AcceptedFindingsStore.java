@@ -44,12 +44,12 @@ public final class AcceptedFindingsStore {
     for (Path input :
         targets.dependencyFiles().isEmpty() ? List.of(fallbackInput) : targets.dependencyFiles()) {
       inputsByFindingsFile
-          .computeIfAbsent(PathCanonicalizer.of(findingsFileFor(input)), _ -> new ArrayList<>())
+          .computeIfAbsent(PathCanonicalizer.of(resolveFindingsFile(input)), _ -> new ArrayList<>())
           .add(input);
     }
     List<ProjectFindings> projects = new ArrayList<>();
     for (List<Path> projectInputs : inputsByFindingsFile.values()) {
-      Path file = findingsFileFor(projectInputs.getFirst());
+      Path file = resolveFindingsFile(projectInputs.getFirst());
       projects.add(
           new ProjectFindings(projectInputs, file, AcceptedFindingsFile.read(file).findings()));
     }
@@ -76,7 +76,7 @@ public final class AcceptedFindingsStore {
                     name ->
                         project.inputs().stream()
                             .anyMatch(input ->
-                                Files.isSymbolicLink(findingsFileFor(input))
+                                Files.isSymbolicLink(resolveFindingsFile(input))
                                     || targets
                                         .mayBeListedInUnreadFiles(
                                             ProjectDependencyFiles.settingsLookupPath(input))
@@ -84,7 +84,7 @@ public final class AcceptedFindingsStore {
             .toList());
   }
 
-  private static Path findingsFileFor(Path input) {
+  private static Path resolveFindingsFile(Path input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 

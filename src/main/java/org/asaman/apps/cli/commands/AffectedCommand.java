@@ -16,7 +16,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.proof.evidence.WheelBuildToolInventory;
+import org.asaman.proof.evidence.WheelBuildInputInventory;
 import org.asaman.sync.describe.BuildInventory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
       "asaman affected openssl",
       "asaman affected 'cython<3.1' wheels evidence"
     })
-public final class AffectedCommand extends ProgramCommand {
+public final class AffectedCommand extends AbstractCliCommand {
   @Parameters(
       index = "0",
       paramLabel = "REQUIREMENT",
@@ -74,13 +74,13 @@ public final class AffectedCommand extends ProgramCommand {
             searchDirectories,
             console.environment(),
             event -> ProgressDisplay.print(event, console));
-    List<WheelBuildToolInventory> builds = inventory.all();
+    List<WheelBuildInputInventory> builds = inventory.all();
     throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
         "found no build record (*" + BuildRecord.SUFFIX + ") or signed result to search",
         Hint.of("pass a directory of wheels that asaman built, or of signed results"));
     SortedSet<String> lines = new TreeSet<>();
-    for (WheelBuildToolInventory build : builds) {
+    for (WheelBuildInputInventory build : builds) {
       String wheelLabel = build.wheelFileName() + "  sha256:" + build.sha256();
       String verb = build.isPublished() ? "  rebuilt with " : "  built with ";
       build
@@ -88,17 +88,17 @@ public final class AffectedCommand extends ProgramCommand {
           .forEach(component -> lines.add(wheelLabel + "  declares " + component));
       build
           .findMatchingPackages(suspectRequirement)
-          .forEach(tool -> lines.add(wheelLabel + verb + tool));
+          .forEach(buildDependency -> lines.add(wheelLabel + verb + buildDependency));
       build
           .findMatchingPossibleLibraries(suspectRequirement)
           .forEach(library -> lines.add(wheelLabel + "  may bundle " + library));
     }
     lines.forEach(console::printLine);
     Set<String> knownHashes = inventory.knownHashes();
-    String wheelsWithUnknownTools =
+    String wheelsWithUnknownBuildInputs =
         builds.stream()
             .filter(build -> !knownHashes.contains(build.sha256()))
-            .map(WheelBuildToolInventory::wheelFileName)
+            .map(WheelBuildInputInventory::wheelFileName)
             .distinct()
             .collect(Collectors.joining(", "));
     if (lines.isEmpty() && inventory.outdated().isEmpty()) {
@@ -109,17 +109,20 @@ public final class AffectedCommand extends ProgramCommand {
               + " built with "
               + suspectRequirement);
     }
-    if (!wheelsWithUnknownTools.isEmpty()) {
+    if (!wheelsWithUnknownBuildInputs.isEmpty()) {
       console.printLine(
-          "may be affected, as their build dependencies are unknown: " + wheelsWithUnknownTools);
+          "may be affected, as their build dependencies are unknown: "
+              + wheelsWithUnknownBuildInputs);
     }
     if (inventory.lacksOwnWheels()) {
-      console.printMessage(
+      console.note(
           Message.of(
               "some of the project's own wheels are missing, and were not searched",
               Hint.command("to fetch them, run", "asaman", "sync", "--locked")));
     }
     AsamanException.throwIfAny(inventory.outdated());
-    return lines.isEmpty() && wheelsWithUnknownTools.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    return lines.isEmpty() && wheelsWithUnknownBuildInputs.isEmpty()
+        ? ExitCode.OK
+        : ExitCode.FAILED;
   }
 }

@@ -14,8 +14,8 @@ final class AllGroupsAndExtrasOptions {
   @Option(names = "--all-extras", description = "Include all extras.")
   boolean allExtras;
 
-  GroupAndExtraSelection toSelection(boolean installed, List<String> groups, List<String> extras) {
+  GroupAndExtraSelection toSelection(boolean forInstall, List<String> groups, List<String> extras) {
     return new GroupAndExtraSelection(
-        installed, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
+        forInstall, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
   }
 }

@@ -21,7 +21,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.evidence.AttestationAuthor;
-import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.stress.BuildConditionVariation;
 import org.asaman.proof.stress.ReproducibilityCheckRunner;
 import org.asaman.proof.stress.WheelReproducibilityResult;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "asaman build .                build your own project",
       "asaman build . --release      build your project into dist/, ready to upload"
     })
-public final class BuildCommand extends ProgramCommand {
+public final class BuildCommand extends AbstractCliCommand {
   @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
 
   @Option(
@@ -127,13 +127,13 @@ public final class BuildCommand extends ProgramCommand {
               BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY,
               /* checksWithoutAsaman= */ false,
               CachePolicy.USE);
-      List<WheelReproducibilityResult> verdicts =
+      List<WheelReproducibilityResult> results =
           runWithBuildService(
               commonOptions,
               (service, progress) -> checkRunner.run(service, request, true, progress));
 
       return new ReproducibilityReportPrinter(console, commonOptions.quiet, reportWriter, List.of())
-          .printResults(verdicts);
+          .printResults(results);
     }
     BuildResult result =
         runWithBuildService(commonOptions, (service, progress) -> service.run(request, progress));
@@ -157,10 +157,11 @@ public final class BuildCommand extends ProgramCommand {
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = readBuildRecord(wheel);
       if (signingOptions.directory.isPresent()) {
-        new AttestationFolder(signingOptions.resolveDirectory(), author)
+        new AttestationDirectory(signingOptions.resolveDirectory(), author)
             .addBuildProvenance(record, wheel.file());
       } else {
-        AttestationFolder.writeProvenanceNextToWheel(pathInRecordsDirectory(wheel), record, author);
+        AttestationDirectory.writeProvenanceNextToWheel(
+            resolveInRecordsDirectory(wheel), record, author);
       }
     }
     if (!commonOptions.quiet) {
@@ -170,7 +171,7 @@ public final class BuildCommand extends ProgramCommand {
               .map(Path::toString)
               .orElse(
                   release
-                      ? outputLayout().recordsFolder(resolveOutputDirectory()).toString()
+                      ? selectOutputLayout().recordsFolder(resolveOutputDirectory()).toString()
                       : "the directory of the wheels");
       console.status("wrote the signed results to " + attestationLocation);
     }
@@ -181,7 +182,7 @@ public final class BuildCommand extends ProgramCommand {
         inputOptions,
         resolveOutputDirectory(),
         keepRawWheels,
-        outputLayout(),
+        selectOutputLayout(),
         repairOptions.toSettings(),
         remoteOptions.toServerOptions(console.environment()));
   }
@@ -191,20 +192,20 @@ public final class BuildCommand extends ProgramCommand {
         () -> release ? inputOptions.defaultReleaseDirectory() : Path.of("./wheels"));
   }
 
-  private OutputFolderLayout outputLayout() {
+  private OutputFolderLayout selectOutputLayout() {
     return release
         ? OutputFolderLayout.RELEASE
         : keepSources ? OutputFolderLayout.WITH_SOURCES : OutputFolderLayout.WHEELS;
   }
 
-  private Path pathInRecordsDirectory(PackageBuildOutcome.Wheel wheel) {
-    return outputLayout()
+  private Path resolveInRecordsDirectory(PackageBuildOutcome.Wheel wheel) {
+    return selectOutputLayout()
         .recordsFolder(resolveOutputDirectory())
         .resolve(String.valueOf(wheel.file().getFileName()));
   }
 
   private BuildRecord readBuildRecord(PackageBuildOutcome.Wheel wheel) {
-    return BuildRecord.read(Path.of(pathInRecordsDirectory(wheel) + BuildRecord.SUFFIX));
+    return BuildRecord.read(Path.of(resolveInRecordsDirectory(wheel) + BuildRecord.SUFFIX));
   }
 
   private List<String> formatUploadInstructions(BuildResult result) {

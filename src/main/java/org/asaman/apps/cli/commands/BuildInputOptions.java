@@ -123,7 +123,7 @@ public final class BuildInputOptions {
 
   /// Returns the path where the search for project settings starts: the first requirements file or
   /// target, or `pyproject.toml` by default.
-  private Path settingsLookupPath() {
+  private Path findSettingsLookupPath() {
     return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
         .filter(path -> !PipedInputBuffer.isPipe(path))
@@ -144,8 +144,8 @@ public final class BuildInputOptions {
             .sum();
     Path file =
         targetCount == 0 && !preferProjectDirectory
-            ? findDefaultDependencyFile().orElse(settingsLookupPath())
-            : settingsLookupPath();
+            ? findDefaultDependencyFile().orElse(findSettingsLookupPath())
+            : findSettingsLookupPath();
     ProjectConfig settings = UnixFileOwnership.readConfigBeside(file);
     return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
@@ -265,13 +265,13 @@ public final class BuildInputOptions {
             : Hint.of("pass one of these files: " + String.join(", ", files)));
   }
 
-  /// Returns the project directory if `target` is a Python project's directory, `pyproject.toml` or
+  /// Returns the project directory if `path` is a Python project's directory, `pyproject.toml` or
   /// `setup.py`.
-  static Optional<Path> findProjectDirectory(Path target) {
+  static Optional<Path> findProjectDirectory(Path path) {
     return Optional.of(
-            target.endsWith("pyproject.toml") || target.endsWith("setup.py")
-                ? target.resolveSibling(".")
-                : target)
+            path.endsWith("pyproject.toml") || path.endsWith("setup.py")
+                ? path.resolveSibling(".")
+                : path)
         .filter(BuildInputOptions::isProjectDirectory);
   }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         "Writes everything that a locked build needs into one file. Run `asaman lock`"
             + " first. To build from the bundle, run `asaman build FILE --bundle BUNDLE`.",
     exitCodeList = {"0:the bundle was written", "1:a download failed"})
-public final class BundleCommand extends ProgramCommand {
+public final class BundleCommand extends AbstractCliCommand {
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(

@@ -38,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
             + " the whole directory: later runs take longer, and the old logs are lost.",
     exitCodeList = "0:success",
     footer = {"asaman cache --unused 30", "asaman cache --max-size 5GB"})
-public final class CacheCommand extends ProgramCommand {
+public final class CacheCommand extends AbstractCliCommand {
   /// Maps each cache subdirectory to its description in the disk usage report.
   private static final Map<String, String> SECTION_DESCRIPTIONS =
       Map.of(

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "0:success",
       "1:a file is not a valid wheel or sdist, or `--check` found one that would change"
     })
-public final class CanonicaliseCommand extends ProgramCommand {
+public final class CanonicaliseCommand extends AbstractCliCommand {
   @Parameters(
       paramLabel = "ARCHIVE",
       arity = "1..*",
@@ -100,7 +100,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
         boolean changed = canonicalise(file, epochSeconds);
         exitCode = checkOnly && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
       } catch (AsamanException e) {
-        console.problem(e.problem());
+        console.printProblem(e.problem());
         exitCode = Math.max(exitCode, ExitCode.forProblem(e.problem()));
       }
     }

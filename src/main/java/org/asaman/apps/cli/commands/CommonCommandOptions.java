@@ -76,7 +76,7 @@ public final class CommonCommandOptions {
       paramLabel = "URL",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description = "Use a different index for build dependencies.")
-  Optional<String> buildToolIndexUrl = Optional.empty();
+  Optional<String> buildDependencyIndexUrl = Optional.empty();
 
   @Option(
       names = "--trusted-host",
@@ -104,7 +104,7 @@ public final class CommonCommandOptions {
   @Option(
       names = {"--exclude-newer", "--as-of"},
       paramLabel = "DATE",
-      converter = AsOfDateOptionConverter.class,
+      converter = ExcludeNewerOptionConverter.class,
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Only use build dependencies released before this date (default: the day each"
@@ -315,7 +315,7 @@ public final class CommonCommandOptions {
         new CommandLineIndexOptions(
             indexUrl,
             extraIndexUrls,
-            buildToolIndexUrl,
+            buildDependencyIndexUrl,
             trustedHosts,
             findLinks,
             noIndex,

@@ -15,8 +15,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
 import org.asaman.proof.compare.diff.ArchiveSimilarityLevel;
+import org.asaman.proof.compare.diff.BuildInputComparer;
 import org.asaman.proof.compare.diff.BuildInputDifference;
-import org.asaman.proof.compare.diff.BuildRecordInputComparer;
 import org.asaman.proof.result.ArchiveDifference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             + " asaman's build records are next to both wheels, differences between their build"
             + " inputs are shown first.",
     exitCodeList = {"0:the files are identical", "1:the files differ"})
-public final class DiffCommand extends ProgramCommand {
+public final class DiffCommand extends AbstractCliCommand {
   private static final int MAX_PRINTED_DIFFERENCES = 200;
 
   @Parameters(index = "0", paramLabel = "A", description = "A wheel or a source distribution.")
@@ -63,7 +63,7 @@ public final class DiffCommand extends ProgramCommand {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);
     return Files.isRegularFile(leftRecord) && Files.isRegularFile(rightRecord)
-        ? BuildRecordInputComparer.findDifferences(
+        ? BuildInputComparer.findDifferences(
             BuildRecord.read(leftRecord), BuildRecord.read(rightRecord))
         : List.of();
   }
@@ -98,7 +98,7 @@ public final class DiffCommand extends ProgramCommand {
     if (omittedCount > 0) {
       console.printLine("");
       console.printLine("and " + omittedCount + " more");
-      console.resultHint(Hint.of("to list all differences, pass `--json` with a file name"));
+      console.printResultHint(Hint.of("to list all differences, pass `--json` with a file name"));
     }
   }
 

@@ -31,12 +31,12 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
-import org.asaman.proof.evidence.SbomWheelWithBuildInputs;
+import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
 import org.asaman.proof.service.VerificationAttestationWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -144,7 +144,7 @@ public final class EvidenceCommand extends VerifyCommand {
   private record DistributionDownloader(
       PackageIndexClient index, DiskCacheStore store, SortedSet<String> failedDownloads)
       implements AuditEvidenceArchiveWriter.SdistFetcher {
-    SbomPythonPackage downloadBuildTool(
+    SbomPythonPackage downloadBuildDependency(
         String name, String version, String fileName, String sha256) {
       return new SbomPythonPackage(
           name, version, sha256, fetch(name, fileName, sha256, Optional.empty()), Optional.empty());
@@ -168,7 +168,7 @@ public final class EvidenceCommand extends VerifyCommand {
     }
   }
 
-  private static SbomWheelWithBuildInputs createSbomEntry(
+  private static SbomWheelEntry createSbomEntry(
       WheelVerificationResult wheel,
       VerificationAttestationWriter attestationWriter,
       DistributionDownloader downloader) {
@@ -176,7 +176,7 @@ public final class EvidenceCommand extends VerifyCommand {
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
     Optional<BuildRecord> record =
-        wheel.localRebuild().inputs().flatMap(UsedRebuildInputs::rebuilt);
+        wheel.localRebuild().inputs().flatMap(LocalWheelProvenance::rebuildRecord);
     SbomPythonPackage sbomPackage =
         new SbomPythonPackage(
             name,
@@ -190,7 +190,7 @@ public final class EvidenceCommand extends VerifyCommand {
     boolean isPublished = attestationWriter.isDownloadedWheelInWheelhouse(wheel);
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
-      return new SbomWheelWithBuildInputs(
+      return new SbomWheelEntry(
           sbomPackage,
           Optional.of(
               new RebuildRecipe.PublishedFile(
@@ -198,9 +198,12 @@ public final class EvidenceCommand extends VerifyCommand {
                   inputs.sdist().sha256(),
                   record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
-              .map(tool ->
-                  downloader.downloadBuildTool(
-                      tool.name(), tool.version(), tool.filename(), tool.sha256()))
+              .map(dependency ->
+                  downloader.downloadBuildDependency(
+                      dependency.name(),
+                      dependency.version(),
+                      dependency.filename(),
+                      dependency.sha256()))
               .toList(),
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)
@@ -214,13 +217,16 @@ public final class EvidenceCommand extends VerifyCommand {
         .localRebuild()
         .recipe()
         .map(recipe ->
-            new SbomWheelWithBuildInputs(
+            new SbomWheelEntry(
                 sbomPackage,
                 Optional.of(recipe.sdist()),
                 recipe.tools().stream()
-                    .map(tool ->
-                        downloader.downloadBuildTool(
-                            tool.name(), tool.version(), tool.filename(), tool.sha256()))
+                    .map(dependency ->
+                        downloader.downloadBuildDependency(
+                            dependency.name(),
+                            dependency.version(),
+                            dependency.filename(),
+                            dependency.sha256()))
                     .toList(),
                 recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
                 List.of(),
@@ -232,9 +238,9 @@ public final class EvidenceCommand extends VerifyCommand {
                     .orElse(List.of()),
                 isPublished))
         .orElseGet(() ->
-            SbomWheelWithBuildInputs.withoutBuildInputs(
+            SbomWheelEntry.withoutBuildInputs(
                 sbomPackage,
-                wheel.localRebuild().inputs().flatMap(UsedRebuildInputs::sdist),
+                wheel.localRebuild().inputs().flatMap(LocalWheelProvenance::sdist),
                 isPublished));
   }
 }

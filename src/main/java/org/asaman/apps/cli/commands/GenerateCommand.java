@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
       "0:the file was written, or passed `--check`",
       "1:a wheel is missing or was rejected, or the file is out of date"
     })
-public final class GenerateCommand extends ProgramCommand {
+public final class GenerateCommand extends AbstractCliCommand {
   private static final String PROGRAM_NAME = "asaman-generate";
   private static final String CHECK_OPTION = "--check";
 

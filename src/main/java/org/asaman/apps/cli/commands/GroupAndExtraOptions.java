@@ -32,10 +32,10 @@ final class GroupAndExtraOptions {
 
   /// Returns the groups and extras selected on the command line. Naming a group or extra is a usage
   /// error if `dependencyFiles` is empty.
-  GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean installed) {
+  GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean forInstall) {
     GroupAndExtraSelection selection =
         selectAllOptions.toSelection(
-            installed, valuesAfterLastClear(groups), valuesAfterLastClear(extras));
+            forInstall, dropClearedValues(groups), dropClearedValues(extras));
     throwUsageIf(
         dependencyFiles.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "`--group` and `--extra` require a lock file",
@@ -56,7 +56,7 @@ final class GroupAndExtraOptions {
         .withAll(groupSelection.allGroups(), extraSelection.allExtras());
   }
 
-  static List<String> valuesAfterLastClear(List<String> values) {
+  static List<String> dropClearedValues(List<String> values) {
     return values.subList(values.lastIndexOf(CLEAR_LIST_VALUE) + 1, values.size());
   }
 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             + " ssh-keygen work too.",
     exitCodeList = "0:the key was created or shown",
     footer = {"asaman key new builder.pem", "asaman verify --sign builder.pem"})
-public final class KeyCommand extends ProgramCommand {
+public final class KeyCommand extends AbstractCliCommand {
   private static final String PASSPHRASE_VARIABLE = "ASAMAN_KEY_PASSPHRASE";
 
   /// The first argument of `asaman key`: `new` generates a key, and `show` prints a public key.

@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "0:the build lock was written, or is up to date",
       "1:a package could not be locked"
     })
-public final class LockCommand extends ProgramCommand {
+public final class LockCommand extends AbstractCliCommand {
 
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
@@ -65,7 +65,7 @@ public final class LockCommand extends ProgramCommand {
       description =
           "Bootstrap from the published wheel of this build dependency, to break a cycle of"
               + " build dependencies. May be repeated.")
-  List<String> bootstrapTools = List.of();
+  List<String> bootstrapPackages = List.of();
 
   @Option(
       names = "--allow-binary",
@@ -73,7 +73,7 @@ public final class LockCommand extends ProgramCommand {
       description =
           "Use the published wheel of this build dependency, and build the others from"
               + " source. May be repeated.")
-  List<String> allowedBinaryTools = List.of();
+  List<String> allowedBinaryPackages = List.of();
 
   @Mixin UpgradePackagesOption upgradeOption = new UpgradePackagesOption();
 
@@ -89,7 +89,7 @@ public final class LockCommand extends ProgramCommand {
       names = "--why",
       paramLabel = "NAME",
       description = "Show which locked packages need this build dependency.")
-  Optional<String> toolToExplain = Optional.empty();
+  Optional<String> dependencyToExplain = Optional.empty();
 
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
 
@@ -114,7 +114,7 @@ public final class LockCommand extends ProgramCommand {
         isProjectDirectory
             ? BuildLockFile.pathForProject(inputPath)
             : BuildLockFile.pathFor(inputPath);
-    if (graphFormat.isPresent() || toolToExplain.isPresent()) {
+    if (graphFormat.isPresent() || dependencyToExplain.isPresent()) {
       return printDependencyGraph(inputPath, lockFile);
     }
     BuildInputOptions inputOptions = new BuildInputOptions();
@@ -132,7 +132,7 @@ public final class LockCommand extends ProgramCommand {
             remoteOptions.toServerOptions(console.environment()));
     LockUpdateOptions updateOptions =
         upgradeOption
-            .toLockUpdateOptions(buildDeps, bootstrapTools, allowedBinaryTools)
+            .toLockUpdateOptions(buildDeps, bootstrapPackages, allowedBinaryPackages)
             .withWheels(
                 isProjectDirectory
                     ? List.of()
@@ -202,13 +202,13 @@ public final class LockCommand extends ProgramCommand {
 
   private String formatCounts(BuildLock lock) {
     int requestedCount = lock.requestedPackages().size();
-    int sourceBuiltToolCount = lock.packages().size() - requestedCount;
-    String sourceBuiltSuffix = " (" + sourceBuiltToolCount + " built from source)";
+    int sourceBuiltDependencyCount = lock.packages().size() - requestedCount;
+    String sourceBuiltSuffix = " (" + sourceBuiltDependencyCount + " built from source)";
     return (inputFileOption.findProjectDirectory().isPresent()
             ? ""
             : ProblemFormatter.pluralize(requestedCount, "package") + ", ")
         + ProblemFormatter.pluralize(lock.requirements().size(), "build tool")
-        + (lock.fromSource() || sourceBuiltToolCount > 0 ? sourceBuiltSuffix : "")
+        + (lock.fromSource() || sourceBuiltDependencyCount > 0 ? sourceBuiltSuffix : "")
         + (lock.publishedWheels().isEmpty()
             ? ""
             : ", " + ProblemFormatter.pluralize(lock.publishedWheels().size(), "published wheel"));
@@ -232,7 +232,7 @@ public final class LockCommand extends ProgramCommand {
                     "the build lock does not exist",
                     Hint.command("to create it, run", "asaman", "lock", inputPath)));
     graphFormat.ifPresent(format -> console.printLines(format.render(lock)));
-    toolToExplain.ifPresent(name ->
+    dependencyToExplain.ifPresent(name ->
         console.printLines(
             DependencyGraphFormat.renderDependents(
                 lock, CommonCommandOptions.parseProjectName(name), lockFile)));

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationReport;
-import org.asaman.apps.report.VerificationTextFormatter;
+import org.asaman.apps.report.VerificationTextPrinter;
 import org.asaman.apps.serve.PackageIndexServer;
 import org.asaman.apps.serve.ServerJobExecutor;
 import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
@@ -49,13 +49,13 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -260,7 +260,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
             .flatMap(hash -> database.findReportJson(hash).stream())
             .map(WheelVerificationResultJson::deserialize)
             .toList();
-    VerificationCoverage coverage =
+    VerificationScope coverage =
         new SkippedRequirementCollector(
                 lookupSession.inputs(),
                 lookupSession.python(),
@@ -282,15 +282,14 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
       options.console.printLine(
           "built from source, as the index has no wheel: " + sourceBuiltReleases);
     }
-    new VerificationTextFormatter(
+    new VerificationTextPrinter(
             options.console.resultReportOutput(),
             options.commonOptions.quiet,
             options.commonOptions.verbose)
         .print(VerificationReport.of(policy.evaluate(results, coverage)));
   }
 
-  private Stream<VerificationCoverage.SkippedItem> findSkippedWheels(
-      DependencyToVerify dependency) {
+  private Stream<VerificationScope.SkippedItem> findSkippedWheels(DependencyToVerify dependency) {
     try {
       InstallableWheelFinder.WheelSelection selection = wheelFinder.select(dependency);
       selection
@@ -376,7 +375,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
       synchronized (this) { // Writing also updates the directory's shared index pages.
         new VerificationAttestationWriter(List.of(result), List.of(), service.store())
             .writeTo(
-                new AttestationFolder(
+                new AttestationDirectory(
                     attestationDirectory,
                     AttestationSigningOptions.createAuthor(Optional.of(key))));
       }

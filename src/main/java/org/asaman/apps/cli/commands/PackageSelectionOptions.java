@@ -40,7 +40,7 @@ final class PackageSelectionOptions {
                 ? DependencySelectionOptions.readFor(dependencyFiles.getFirst())
                 : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
-    for (String text : GroupAndExtraOptions.valuesAfterLastClear(onlyBinary)) {
+    for (String text : GroupAndExtraOptions.dropClearedValues(onlyBinary)) {
       onlyBinaryPackages.add(
           ExceptionTranslator.parseArgument(
               () -> parseOnlyBinary(text), "invalid `--only-binary`: "));

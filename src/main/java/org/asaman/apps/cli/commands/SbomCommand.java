@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "1:a lock file is out of date, or a wheel is missing"
     },
     footer = "asaman sbom --no-dev -o sbom.cdx.json")
-public final class SbomCommand extends ProgramCommand {
+public final class SbomCommand extends AbstractCliCommand {
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
@@ -132,17 +132,20 @@ public final class SbomCommand extends ProgramCommand {
           Message.of(
               "vulnerability scanners cannot match these libraries, which have no CPE identifier",
               Hint.of("check their security advisories yourself")),
-          sbom.librariesWithoutCpe());
+          sbom.findLibrariesWithoutCpe());
       printNoteIfAny(
           Message.of("these wheels may contain statically linked code that the SBOM does not list"),
-          sbom.wheelsWithMachineCode().stream().map(SbomPythonPackage::name).distinct().toList());
+          sbom.findWheelsWithMachineCode().stream()
+              .map(SbomPythonPackage::name)
+              .distinct()
+              .toList());
     }
     return ExitCode.OK;
   }
 
   private void printNoteIfAny(Message note, List<String> names) {
     if (!names.isEmpty()) {
-      console.printMessage(note.withDetail(String.join(", ", names)));
+      console.note(note.withDetail(String.join(", ", names)));
     }
   }
 

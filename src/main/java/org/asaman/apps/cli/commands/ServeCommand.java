@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "asaman serve -r requirements.txt",
       "pip install -i http://127.0.0.1:8080/simple/ -r requirements.txt"
     })
-public final class ServeCommand extends ProgramCommand {
+public final class ServeCommand extends AbstractCliCommand {
 
   @Option(
       names = {"-r", "--requirement"},

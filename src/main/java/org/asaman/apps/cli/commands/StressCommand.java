@@ -24,7 +24,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.stress.BuildConditionVariation;
 import org.asaman.proof.stress.ReproducibilityCheckRunner;
 import org.asaman.proof.stress.WheelReproducibilityResult;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
             + " and how to fix that.",
     exitCodeList = {"0:every build is reproducible", "1:a build failed or is not reproducible"},
     footer = {"asaman stress .", "asaman stress requirements.txt --html report.html"})
-public final class StressCommand extends ProgramCommand {
+public final class StressCommand extends AbstractCliCommand {
   @Mixin BuildInputOptions inputOptions = new BuildInputOptions();
 
   @Option(
@@ -113,7 +113,7 @@ public final class StressCommand extends ProgramCommand {
             testWithoutAsaman,
             ignoreCachedResults ? CachePolicy.REFRESH : CachePolicy.USE);
     Optional<SigningKey> key = signingOptions.readKey(console);
-    List<WheelReproducibilityResult> verdicts =
+    List<WheelReproducibilityResult> reproducibilityResults =
         runWithBuildService(
             commonOptions,
             (service, progress) -> {
@@ -122,7 +122,7 @@ public final class StressCommand extends ProgramCommand {
               key.ifPresent(_ ->
                   signReproducibleWheels(
                       results,
-                      new AttestationFolder(
+                      new AttestationDirectory(
                           signingOptions.resolveDirectory(),
                           AttestationSigningOptions.createAuthor(key)),
                       service.store()));
@@ -130,7 +130,7 @@ public final class StressCommand extends ProgramCommand {
             });
     return new ReproducibilityReportPrinter(
             console, commonOptions.quiet, reportWriter, inputOptions.projectDirectories)
-        .printResults(verdicts);
+        .printResults(reproducibilityResults);
   }
 
   /// Creates the build request. A single project is built as by `asaman build --release`, so that
@@ -149,12 +149,12 @@ public final class StressCommand extends ProgramCommand {
   }
 
   private static void signReproducibleWheels(
-      List<WheelReproducibilityResult> verdicts,
-      AttestationFolder attestationDirectory,
+      List<WheelReproducibilityResult> results,
+      AttestationDirectory attestationDirectory,
       DiskCacheStore store) {
-    verdicts.stream()
+    results.stream()
         .filter(WheelReproducibilityResult::isReproducible)
-        .flatMap(verdict -> verdict.buildRecord().stream())
+        .flatMap(result -> result.buildRecord().stream())
         .forEach(record ->
             attestationDirectory.addBuildProvenance(
                 record,

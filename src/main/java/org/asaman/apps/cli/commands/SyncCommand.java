@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
       "asaman sync --no-install   update the wheels and hashes only",
       "asaman verify wheels       rebuild your wheels, and compare the results"
     })
-public final class SyncCommand extends ProgramCommand {
+public final class SyncCommand extends AbstractCliCommand {
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
@@ -193,7 +193,7 @@ public final class SyncCommand extends ProgramCommand {
                           change -> reportChange(change, progress, changes),
                           commonOptions.quiet,
                           this::createSyncRequest,
-                          redactedCommandLine())
+                          redactCommandLine())
                       .run(
                           projectLayout.get(),
                           List.of(
@@ -210,7 +210,7 @@ public final class SyncCommand extends ProgramCommand {
       for (SyncChange change : changes) {
         if (change instanceof SyncChange.ToCommit filesToCommit) {
           console.printWrapped(SyncChangeFormatter.formatCommitReminder(filesToCommit));
-          SyncChangeFormatter.ignoredFilesWarning(filesToCommit).ifPresent(console::warning);
+          SyncChangeFormatter.createIgnoredFilesWarning(filesToCommit).ifPresent(console::warning);
         }
       }
     }
@@ -276,7 +276,7 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   /// Returns the command that the user typed, shell-quoted and with credentials redacted.
-  private List<String> redactedCommandLine() {
+  private List<String> redactCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()

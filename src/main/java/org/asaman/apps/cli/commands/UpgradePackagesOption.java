@@ -50,13 +50,13 @@ final class UpgradePackagesOption {
 
   LockUpdateOptions toLockUpdateOptions(
       Optional<BuildDepsInstallMode> buildDepsMode,
-      List<String> bootstrapTools,
-      List<String> allowedBinaryTools) {
+      List<String> bootstrapPackages,
+      List<String> allowedBinaryPackages) {
     boolean upgradeAll = packageNames.contains(ALL_PACKAGES);
     return new LockUpdateOptions(
         buildDepsMode,
-        CommonCommandOptions.parseProjectNames(bootstrapTools),
-        CommonCommandOptions.parseProjectNames(allowedBinaryTools),
+        CommonCommandOptions.parseProjectNames(bootstrapPackages),
+        CommonCommandOptions.parseProjectNames(allowedBinaryPackages),
         upgradeAll,
         upgradeAll ? Set.of() : CommonCommandOptions.parseProjectNames(packageNames),
         BundledLibraryFinder.UNKNOWN);

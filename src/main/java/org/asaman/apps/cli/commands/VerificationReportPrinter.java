@@ -11,7 +11,7 @@ import org.asaman.apps.report.VerificationJsonFormatter;
 import org.asaman.apps.report.VerificationMarkdownFormatter;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerificationSarifFormatter;
-import org.asaman.apps.report.VerificationTextFormatter;
+import org.asaman.apps.report.VerificationTextPrinter;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
@@ -53,7 +53,7 @@ final class VerificationReportPrinter {
       console.reserveStdout();
     }
     report.warnings().forEach(console::warning);
-    new VerificationTextFormatter(
+    new VerificationTextPrinter(
             console.resultReportOutput(), commonOptions.quiet, commonOptions.verbose)
         .print(report);
     switch (format) {

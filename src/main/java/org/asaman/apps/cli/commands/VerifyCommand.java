@@ -20,7 +20,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
-import org.asaman.apps.report.MustFixFailureHints;
+import org.asaman.apps.report.UnwaivableFailureHints;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -39,13 +39,13 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
-import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.input.BaselineRevision;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsParser;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.policy.ObsoleteAllowEntry;
+import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -84,7 +84,7 @@ import picocli.CommandLine.Parameters;
       "asaman verify six==1.16.0     verify one release",
       "asaman verify .venv           verify what is installed, and find later edits"
     })
-public class VerifyCommand extends ProgramCommand {
+public class VerifyCommand extends AbstractCliCommand {
 
   @Parameters(
       paramLabel = "TARGET",
@@ -141,7 +141,7 @@ public class VerifyCommand extends ProgramCommand {
   @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
-  @Mixin BaselineRevisionOption baselineOption = new BaselineRevisionOption();
+  @Mixin SinceGitRevisionOption baselineOption = new SinceGitRevisionOption();
 
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -229,7 +229,7 @@ public class VerifyCommand extends ProgramCommand {
         return directoriesByTarget;
       });
 
-  private List<SyncOutputFolder> distinctOutputDirectories() {
+  private List<SyncOutputFolder> listOutputDirectories() {
     Set<Path> seenPaths = new HashSet<>();
     return outputDirectoriesByTarget.get().values().stream()
         .flatMap(List::stream)
@@ -237,13 +237,13 @@ public class VerifyCommand extends ProgramCommand {
         .toList();
   }
 
-  private Stream<SyncOutputFolder> syncOutputDirectories() {
-    return distinctOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
+  private Stream<SyncOutputFolder> listSyncOutputDirectories() {
+    return listOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
   /// Returns the target arguments, except wheel directories written by `asaman sync`, which are
   /// verified separately.
-  private List<String> targetsExceptSyncOutputs() {
+  private List<String> listTargetsExceptSyncOutputs() {
     return targets.stream()
         .filter(target ->
             outputDirectoriesByTarget.get().getOrDefault(target, List.of()).stream()
@@ -252,7 +252,7 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   private Path defaultSettingsLookupPath() {
-    return syncOutputDirectories()
+    return listSyncOutputDirectories()
         .findFirst()
         .map(SyncOutputFolder::settings)
         .orElse(Path.of("pyproject.toml"));
@@ -267,7 +267,7 @@ public class VerifyCommand extends ProgramCommand {
 
   @Override
   public Optional<Path> settingsLookupPath() {
-    return Stream.of(targetsExceptSyncOutputs(), requirementsFiles)
+    return Stream.of(listTargetsExceptSyncOutputs(), requirementsFiles)
         .flatMap(List::stream)
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.FILE_SUFFIX))
         .map(Path::of)
@@ -293,7 +293,7 @@ public class VerifyCommand extends ProgramCommand {
     checkRequirementsExist();
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
-    if (syncOutputDirectories().findAny().isPresent()) {
+    if (listSyncOutputDirectories().findAny().isPresent()) {
       console.useSyncedProjectHints();
     }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
@@ -369,16 +369,16 @@ public class VerifyCommand extends ProgramCommand {
 
   private VerificationPlan createPlan(
       VerifyTargets parsedTargets, Optional<VerificationResultLabel> requiredResult) {
-    Optional<PublishedDistributionFetcher.WheelFilter> kind =
+    Optional<PublishedDistributionFetcher.WheelFilter> wheelFilter =
         Stream.of(PublishedDistributionFetcher.WheelFilter.values())
             .filter(candidate -> candidate.name().equalsIgnoreCase(wheelKindOrDirectory))
             .findFirst();
     Optional<AvailableWheelInventory> localWheels =
-        kind.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
+        wheelFilter.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
     Optional<BaselineRevision> baseline =
         baselineOption.resolveBaseline(
             !parsedTargets.dependencyFiles().isEmpty()
-                || syncOutputDirectories().findAny().isPresent(),
+                || listSyncOutputDirectories().findAny().isPresent(),
             console.environment());
     VerifyTargets selectedTargets =
         parsedTargets.dependencyFiles().isEmpty()
@@ -417,15 +417,15 @@ public class VerifyCommand extends ProgramCommand {
             commonOptions.createRequest(
                 selectedTargets.dependencyFiles(), RemoteServerOptions.NONE),
             selectionOptions.toSelection(selectedTargets.dependencyFiles(), true),
-            kind.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
+            wheelFilter.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
             quick,
             allPlatforms,
             machineCodeOption.enabled,
             requiredResult.or(config.verify()::require).isPresent(),
             maxBuildAttempts,
-            rebuildPolicy(),
+            selectRebuildPolicy(),
             trustedBuilders,
-            acceptedFindings.createProjectPolicies(selectedTargets).sharedPolicy());
+            acceptedFindings.createProjectPolicies(selectedTargets).createSharedPolicy());
     return new VerificationPlan(
         selectedTargets,
         localWheels,
@@ -466,7 +466,7 @@ public class VerifyCommand extends ProgramCommand {
     throwUsageIf(
         Stream.concat(
                 selectedTargets.dependencyFiles().stream(),
-                syncOutputDirectories().map(SyncOutputFolder::settings))
+                listSyncOutputDirectories().map(SyncOutputFolder::settings))
             .map(ProjectDependencyFiles::settingsLookupPath)
             .map(UnixFileOwnership::readVerifyConfig)
             .anyMatch(otherConfig -> !otherConfig.hasSameVerifyPolicy(config)),
@@ -503,7 +503,7 @@ public class VerifyCommand extends ProgramCommand {
     }
     ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
-            .run(distinctOutputDirectories(), selectedTargets);
+            .run(listOutputDirectories(), selectedTargets);
     WheelVerificationService.ResultWithTargets verifierResult =
         verifier.verify(projectResult.targets(), projectResult.synced());
     VerifyTargets resolvedTargets = verifierResult.targets();
@@ -534,7 +534,7 @@ public class VerifyCommand extends ProgramCommand {
   private VerificationRunResult acceptFindings(
       VerificationPlan plan, WheelVerificationService.ResultWithTargets result) {
     VerifyTargets resolvedTargets = result.targets();
-    acceptOptions.run(
+    acceptOptions.updateAcceptedFindings(
         plan.acceptedFindings().createProjectPolicies(resolvedTargets),
         result.verification(),
         console);
@@ -542,7 +542,7 @@ public class VerifyCommand extends ProgramCommand {
         AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
             .createProjectPolicies(resolvedTargets)
             .evaluate(result.verification());
-    MustFixFailureHints.createWarnings(
+    UnwaivableFailureHints.createWarnings(
             VerificationReport.of(verification, List.of(), plan.config().settingsFile()))
         .forEach(console::warning);
     return verification;
@@ -554,7 +554,7 @@ public class VerifyCommand extends ProgramCommand {
             verification,
             plan.localWheels().isPresent()
                 ? List.of()
-                : ObsoleteAllowEntry.findAll(
+                : ObsoleteAllowlistEntry.findAll(
                     plan.config().verify(), verification, plan.targets().dependencyFiles()),
             plan.config().settingsFile()),
         console,
@@ -565,7 +565,7 @@ public class VerifyCommand extends ProgramCommand {
   private VerifyTargets parseTargets() {
     return targets.isEmpty()
         ? VerifyTargetsParser.parseProject(Path.of(""))
-        : VerifyTargetsParser.parse(targetsExceptSyncOutputs(), System.in);
+        : VerifyTargetsParser.parse(listTargetsExceptSyncOutputs(), System.in);
   }
 
   private AvailableWheelInventory scanLocalWheels(VerifyTargets selectedTargets) {
@@ -624,7 +624,7 @@ public class VerifyCommand extends ProgramCommand {
       throws InterruptedException {
     key.ifPresent(_ -> {
       attestationWriter.writeTo(
-          new AttestationFolder(
+          new AttestationDirectory(
               signingOptions.resolveDirectory(), AttestationSigningOptions.createAuthor(key)));
       if (!commonOptions.quiet) {
         console.status("wrote the signed results to " + signingOptions.resolveDirectory());
@@ -648,7 +648,7 @@ public class VerifyCommand extends ProgramCommand {
         "--recipes");
   }
 
-  private LocalRebuildPolicy rebuildPolicy() {
+  private LocalRebuildPolicy selectRebuildPolicy() {
     return alwaysRebuild
         ? LocalRebuildPolicy.ALWAYS
         : noRebuild ? LocalRebuildPolicy.NEVER : LocalRebuildPolicy.MISSING;

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.CommonCommandOptions;
-import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The base class of the legacy `reproduce` and `survey` commands. Both run `asaman verify` and
 /// convert its report to their legacy format.
-abstract class AbstractLegacyVerifyCommand extends ProgramCommand {
+abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
   private final LegacyCommandForwarder forwarder;
 
   AbstractLegacyVerifyCommand(LegacyCommandForwarder forwarder) {

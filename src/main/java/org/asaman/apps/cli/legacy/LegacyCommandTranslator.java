@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
 import org.asaman.apps.cli.terminal.Console;
@@ -23,13 +23,13 @@ import picocli.CommandLine.ParseResult;
 /// Translates legacy commands and options into their current equivalents, so that existing scripts
 /// keep working. The help does not list the legacy forms.
 public final class LegacyCommandTranslator {
-  public static final Map<String, Function<LegacyCommandForwarder, ProgramCommand>>
+  public static final Map<String, Function<LegacyCommandForwarder, AbstractCliCommand>>
       LEGACY_COMMANDS =
           Map.of(
               "reproduce",
-              LegacyReproduceCommand::new,
+              LegacyReproduceWheelCommand::new,
               "survey",
-              LegacySurveyCommand::new,
+              LegacyVerifyProjectListCommand::new,
               "root",
               _ -> new LegacyRootfsCommand(),
               "debug",
@@ -74,7 +74,7 @@ public final class LegacyCommandTranslator {
     }
     if (remainingArguments.size() < arguments.size()
         && Collections.disjoint(arguments, Set.of("-q", "--quiet"))) {
-      console.printMessage(
+      console.note(
           Message.of(
               "`--reuse` has no effect, as built wheels are reused from the cache",
               Hint.of("remove `--reuse` and its directory from the command")));
@@ -118,7 +118,7 @@ public final class LegacyCommandTranslator {
     List<List<String>> commandLines = new ArrayList<>();
     if (Stream.of("-r", "-s", "-d").anyMatch(parseResult::hasMatchedOption)) {
       if (!parseResult.hasMatchedOption("--quiet")) {
-        console.printMessage(
+        console.note(
             Message.of(
                 "`asaman verify " + stressOptions.getFirst() + "` now runs `asaman stress`",
                 Hint.of("replace `verify` with `stress` in your command")));

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     hidden = true,
     customSynopsis = "asaman debug pep440 | man DIR | fish",
     header = "Legacy tools for tests and packagers.")
-final class LegacyDebugCommand extends ProgramCommand {
+final class LegacyDebugCommand extends AbstractCliCommand {
   private final LegacyCommandForwarder forwarder;
 
   LegacyDebugCommand(LegacyCommandForwarder forwarder) {

@@ -56,9 +56,9 @@ public final class LegacyPep440QueryHandler {
         yield jsonMapper.valueToTree(true);
       }
       case "marker" -> jsonMapper.valueToTree(evaluateMarker(query));
-      case "requirement" -> requirement(Requirement.parse(requireStringField(query, "r")));
+      case "requirement" -> serializeRequirement(Requirement.parse(requireStringField(query, "r")));
       case "name" -> jsonMapper.valueToTree(ProjectName.normalize(requireStringField(query, "n")));
-      case "wheel" -> wheel(WheelName.parse(requireStringField(query, "f")));
+      case "wheel" -> serializeWheelName(WheelName.parse(requireStringField(query, "f")));
       default -> throw new IllegalArgumentException("unknown op " + query.path("op"));
     };
   }
@@ -98,7 +98,7 @@ public final class LegacyPep440QueryHandler {
     return Marker.parse(requireStringField(query, "m")).evaluate(environment, setValuedVariables);
   }
 
-  private ObjectNode requirement(Requirement requirement) {
+  private ObjectNode serializeRequirement(Requirement requirement) {
     ObjectNode node = jsonMapper.createObjectNode();
     node.put("name", requirement.name().value());
     node.set("extras", jsonMapper.valueToTree(requirement.extras()));
@@ -108,7 +108,7 @@ public final class LegacyPep440QueryHandler {
     return node;
   }
 
-  private ObjectNode wheel(WheelName wheel) {
+  private ObjectNode serializeWheelName(WheelName wheel) {
     ObjectNode node = jsonMapper.createObjectNode();
     node.put("name", wheel.name().value());
     node.put("version", wheel.version().toString());

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.AbstractCliCommand;
 import org.asaman.apps.cli.commands.SourceDateEpochConverter;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.InterruptSignalHandler;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "0:the root file system was created",
       "1:creation failed, or `--debs` produced a different hash than before"
     })
-final class LegacyRootfsCommand extends ProgramCommand {
+final class LegacyRootfsCommand extends AbstractCliCommand {
   private static final String DEBIAN_NAME_REGEX = "[a-z0-9][a-z0-9.+-]*";
 
   @Parameters(
@@ -105,7 +105,7 @@ final class LegacyRootfsCommand extends ProgramCommand {
         "`--debs` cannot be combined with `--include` or `--minimal`",
         Hint.of("remove `--include` and `--minimal`, as `--debs` selects the packages"));
     if (!quiet) {
-      console.printMessage(Message.of("running mmdebstrap, which can take minutes"));
+      console.note(Message.of("running mmdebstrap, which can take minutes"));
     }
     List<String> command =
         List.of(

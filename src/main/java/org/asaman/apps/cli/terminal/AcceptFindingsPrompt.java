@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.VerificationReport;
-import org.asaman.apps.report.VerificationTextFormatter;
+import org.asaman.apps.report.VerificationTextPrinter;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
@@ -43,21 +43,21 @@ public final class AcceptFindingsPrompt {
 
   /// One package's verification findings that the user has not yet accepted.
   public record PackageFindings(
-      ProjectName name, VerificationReport report, List<PolicyViolation> unacceptedFindings) {
+      ProjectName name, VerificationReport report, List<PolicyViolation> unacceptedViolations) {
     public static Optional<PackageFindings> fromReport(VerificationReport report) {
       return Optional.of(
               AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
                   report.run().evaluatedWheels()))
-          .filter(unacceptedFindings -> !unacceptedFindings.isEmpty())
-          .map(unacceptedFindings ->
+          .filter(unacceptedViolations -> !unacceptedViolations.isEmpty())
+          .map(unacceptedViolations ->
               new PackageFindings(
                   ProjectName.of(report.run().results().getFirst().artifact().name()),
                   report,
-                  unacceptedFindings));
+                  unacceptedViolations));
     }
 
     public List<AcceptedFinding> acceptAll(String reason) {
-      return unacceptedFindings.stream()
+      return unacceptedViolations.stream()
           .map(violation -> violation.toAcceptedFinding(name, reason))
           .toList();
     }
@@ -65,7 +65,7 @@ public final class AcceptFindingsPrompt {
     /// Returns a key that is equal for packages with the same types of findings, which the user can
     /// accept together. Files that run at Python startup count as a separate type.
     Set<List<?>> similarityKey() {
-      return unacceptedFindings.stream()
+      return unacceptedViolations.stream()
           .<List<?>>map(violation ->
               List.of(
                   violation.id(),
@@ -110,35 +110,36 @@ public final class AcceptFindingsPrompt {
       String progressLabel,
       List<PackageFindings> similarPackages) {
     ProjectName name = packageFindings.name();
-    List<PolicyViolation> unacceptedFindings =
-        new ArrayList<>(packageFindings.unacceptedFindings());
+    List<PolicyViolation> unacceptedViolations =
+        new ArrayList<>(packageFindings.unacceptedViolations());
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     console.status("");
     printFindings(packageFindings, false);
-    while (!unacceptedFindings.isEmpty() && !hasQuit) {
-      Optional<String> pattern = suggestPathPattern(unacceptedFindings);
+    while (!unacceptedViolations.isEmpty() && !hasQuit) {
+      Optional<String> pattern = suggestPathPattern(unacceptedViolations);
       String answer =
           readAnswer(
               "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
                   .formatted(
                       progressLabel,
                       name,
-                      ProblemFormatter.pluralize(unacceptedFindings.size(), "finding"),
+                      ProblemFormatter.pluralize(unacceptedViolations.size(), "finding"),
                       pattern.isPresent() ? "accept a [p]attern, " : "",
                       similarPackages.isEmpty()
                           ? ""
                           : "accept all " + (similarPackages.size() + 1) + " of this [k]ind, "));
       switch (answer.toLowerCase(Locale.ROOT)) {
         case "a", "accept" ->
-            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedFindings, List.of()));
+            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedViolations, List.of()));
         case "k", "kind" ->
-            acceptedFindings.addAll(promptAndAcceptAll(name, unacceptedFindings, similarPackages));
-        case "s", "skip" -> unacceptedFindings.clear();
+            acceptedFindings.addAll(
+                promptAndAcceptAll(name, unacceptedViolations, similarPackages));
+        case "s", "skip" -> unacceptedViolations.clear();
         case "l", "all", "show", "show all" -> printFindings(packageFindings, true);
         case "p", "pattern" ->
             pattern.ifPresent(suggestedPattern ->
                 acceptedFindings.addAll(
-                    promptAndAcceptPattern(name, suggestedPattern, unacceptedFindings)));
+                    promptAndAcceptPattern(name, suggestedPattern, unacceptedViolations)));
         case "q", "quit" -> hasQuit = true;
         default -> {}
       }
@@ -147,23 +148,23 @@ public final class AcceptFindingsPrompt {
   }
 
   private void printFindings(PackageFindings packageFindings, boolean verbose) {
-    new VerificationTextFormatter(console.messagePrinter().toReportOutput(), true, verbose)
+    new VerificationTextPrinter(console.messagePrinter().toReportOutput(), true, verbose)
         .print(packageFindings.report());
   }
 
   /// Shows `similarPackages` and asks for a reason. If the user gives one, accepts the findings of
-  /// this package and the similar packages, and clears `unacceptedFindings`.
+  /// this package and the similar packages, and clears `unacceptedViolations`.
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
-      List<PolicyViolation> unacceptedFindings,
+      List<PolicyViolation> unacceptedViolations,
       List<PackageFindings> similarPackages) {
     similarPackages.forEach(otherPackage -> printFindings(otherPackage, false));
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     promptForReason()
         .ifPresent(reason -> {
-          unacceptedFindings.forEach(
+          unacceptedViolations.forEach(
               violation -> acceptedFindings.add(violation.toAcceptedFinding(name, reason)));
-          unacceptedFindings.clear();
+          unacceptedViolations.clear();
           similarPackages.forEach(
               otherPackage -> acceptedFindings.addAll(otherPackage.acceptAll(reason)));
         });
@@ -172,8 +173,8 @@ public final class AcceptFindingsPrompt {
 
   /// Suggests a glob based on the first finding that a glob can accept, such as `pkg/data/*.json`
   /// for the added file `pkg/data/a.json`.
-  private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedFindings) {
-    return unacceptedFindings.stream()
+  private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedViolations) {
+    return unacceptedViolations.stream()
         .filter(PolicyViolation::canBeAcceptedByGlob)
         .flatMap(violation ->
             violation.subject()
@@ -189,29 +190,29 @@ public final class AcceptFindingsPrompt {
   }
 
   /// Asks for a path glob and a reason, and returns the entries that accept the glob. Removes the
-  /// matching findings from `unacceptedFindings`.
+  /// matching findings from `unacceptedViolations`.
   private List<AcceptedFinding> promptAndAcceptPattern(
-      ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedFindings) {
+      ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
     String text = readAnswer("Pattern [" + suggestedPattern + "]: ");
     try {
       PathGlob pattern = new PathGlob(text.isEmpty() ? suggestedPattern : text);
-      List<PolicyViolation> matchingFindings =
-          unacceptedFindings.stream().filter(violation -> violation.matches(pattern)).toList();
+      List<PolicyViolation> matchingViolations =
+          unacceptedViolations.stream().filter(violation -> violation.matches(pattern)).toList();
       console.status(
           "It covers "
-              + matchingFindings.size()
+              + matchingViolations.size()
               + " of "
-              + ProblemFormatter.pluralize(unacceptedFindings.size(), "finding")
+              + ProblemFormatter.pluralize(unacceptedViolations.size(), "finding")
               + ".");
       Optional<String> reason =
-          matchingFindings.isEmpty() || hasQuit ? Optional.empty() : promptForReason();
+          matchingViolations.isEmpty() || hasQuit ? Optional.empty() : promptForReason();
       if (reason.isEmpty()) {
         return List.of();
       }
-      unacceptedFindings.removeAll(new HashSet<>(matchingFindings));
-      return matchingFindings.stream()
+      unacceptedViolations.removeAll(new HashSet<>(matchingViolations));
+      return matchingViolations.stream()
           .map(PolicyViolation::check)
           .distinct()
           .map(check ->

@@ -31,7 +31,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
                     : Stream.empty())
             .distinct()
             .toList();
-    problems.forEach(problem -> console.problem(problem));
+    problems.forEach(problem -> console.printProblem(problem));
     if (!quiet) {
       printTable(result.interpreterResults());
       printWheelNotes(result.outcomes());

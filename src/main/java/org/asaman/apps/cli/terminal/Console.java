@@ -190,7 +190,7 @@ public final class Console {
   }
 
   /// Prints a hint that belongs to the result, on the result's stream.
-  public void resultHint(Hint hint) {
+  public void printResultHint(Hint hint) {
     resultPrinter().hint(hint);
   }
 
@@ -200,7 +200,7 @@ public final class Console {
   }
 
   /// Prints a note that belongs to the result, on the result's stream.
-  void resultNote(Message message) {
+  void printResultNote(Message message) {
     resultPrinter().note(message);
   }
 
@@ -222,7 +222,7 @@ public final class Console {
     messagePrinter().warning(message);
   }
 
-  public void printMessage(Message message) {
+  public void note(Message message) {
     messagePrinter().note(message);
   }
 
@@ -231,26 +231,26 @@ public final class Console {
   }
 
   MessagePrinter messagePrinter() {
-    return printer(err, SystemStream.Error);
+    return createPrinter(err, SystemStream.Error);
   }
 
   private MessagePrinter resultPrinter() {
-    return isStdoutReserved ? messagePrinter() : printer(out, SystemStream.Output);
+    return isStdoutReserved ? messagePrinter() : createPrinter(out, SystemStream.Output);
   }
 
-  private MessagePrinter printer(PrintStream stream, SystemStream systemStream) {
+  private MessagePrinter createPrinter(PrintStream stream, SystemStream systemStream) {
     return new MessagePrinter(
         lines -> {
           stream.println(String.join(System.lineSeparator(), lines));
           stream.flush();
         },
-        () -> terminalWidth(systemStream),
+        () -> queryTerminalWidth(systemStream),
         allowsColours());
   }
 
   /// Returns the terminal's width in columns, or 0 if `stream` is not a terminal or the terminal
   /// type is `dumb`.
-  private int terminalWidth(SystemStream stream) {
+  private int queryTerminalWidth(SystemStream stream) {
     if (isDumbTerminal()) {
       return 0;
     }
@@ -269,7 +269,7 @@ public final class Console {
   }
 
   /// Prints each error that the problem contains.
-  public void problem(Problem problem) {
+  public void printProblem(Problem problem) {
     ProblemFormatter.messages(problem).forEach(this::error);
   }
 

@@ -16,7 +16,7 @@ public final class InterruptSignalHandler implements AutoCloseable {
     Thread ownerThread = Thread.currentThread();
     shutdownHook =
         new Thread(() -> {
-          console.printMessage(Message.of("interrupted, but finished work is kept for next time"));
+          console.note(Message.of("interrupted, but finished work is kept for next time"));
           ownerThread.interrupt();
           boolean _ =
               cleanupFinished

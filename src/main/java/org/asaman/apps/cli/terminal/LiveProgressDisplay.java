@@ -122,11 +122,13 @@ final class LiveProgressDisplay implements ProgressDisplay {
     }
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
       ProgressDisplay.print(
-          event, new MessagePrinter(this::printAboveProgress, this::width, useColours), verbose);
+          event,
+          new MessagePrinter(this::printAboveProgress, this::queryTerminalWidth, useColours),
+          verbose);
     }
   }
 
-  private int width() {
+  private int queryTerminalWidth() {
     return terminal.getWidth() > 0 ? terminal.getWidth() : 80;
   }
 
@@ -142,30 +144,32 @@ final class LiveProgressDisplay implements ProgressDisplay {
     if (redrawScheduler.isShutdown()) {
       return;
     }
-    int width = width();
+    int width = queryTerminalWidth();
     int height = terminal.getHeight() > 1 ? terminal.getHeight() : 24;
     display.resize(height, width);
     List<AttributedString> lines = new ArrayList<>();
-    taskTracker.runningTasks().stream().limit(height - 2).forEach(task -> lines.add(row(task)));
+    taskTracker.runningTasks().stream()
+        .limit(height - 2)
+        .forEach(task -> lines.add(formatTaskRow(task)));
     lines.add(new AttributedString(formatTotals()));
     lines.replaceAll(line -> line.columnSubSequence(0, width - 1));
     display.update(lines, -1);
     terminal.flush();
   }
 
-  private AttributedString row(RunningTaskTracker.RunningTask row) {
-    Duration elapsedTime = row.elapsedTime();
+  private AttributedString formatTaskRow(RunningTaskTracker.RunningTask task) {
+    Duration elapsedTime = task.elapsedTime();
     char spinner =
         SPINNER_FRAMES.charAt((int) (elapsedTime.toMillis() / 100 % SPINNER_FRAMES.length()));
     return new AttributedStringBuilder()
-        .append(String.format("%s %-31.31s ", spinner, Console.sanitize(row.subject)))
+        .append(String.format("%s %-31.31s ", spinner, Console.sanitize(task.subject)))
         .styled(
             useColours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
             String.format(
                 "%-20s %6s%s",
-                row.formatPhase(),
+                task.formatPhase(),
                 formatDuration(elapsedTime.toNanos()),
-                row.formatRemainingTime()))
+                task.formatRemainingTime()))
         .toAttributedString();
   }
 

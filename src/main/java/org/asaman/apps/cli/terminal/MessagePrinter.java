@@ -70,7 +70,7 @@ public record MessagePrinter(
   void status(String text, String style) {
     List<String> lines = new ArrayList<>(formatProse(text));
     String word = lines.getFirst().split(" ", 2)[0];
-    lines.set(0, styled(word, style) + lines.getFirst().substring(word.length()));
+    lines.set(0, applyStyle(word, style) + lines.getFirst().substring(word.length()));
     out.accept(lines);
   }
 
@@ -134,12 +134,12 @@ public record MessagePrinter(
         LineWrapper.wrapProse(label + " " + DisplayTextSanitizer.escape(text), width);
     String firstLine = escapeLine(label, lines.getFirst().substring(label.length()));
     return Stream.concat(
-            Stream.of(styled(label, style) + firstLine),
+            Stream.of(applyStyle(label, style) + firstLine),
             lines.stream().skip(1).map(this::escapeLine))
         .toList();
   }
 
-  private String styled(String text, String style) {
+  private String applyStyle(String text, String style) {
     return allowsColours && terminalWidth.getAsInt() > 0
         ? Style.on(Style.parse(style)) + text + Style.reset.on()
         : text;

@@ -47,14 +47,14 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
       case ProgressEvent.Overview(String text) -> printer.status(text);
       case ProgressEvent.VerboseMessage(ProgressEvent message) when verbose ->
           print(message, printer, verbose);
-      case ProgressEvent.Download(String file, long received, long size)
-          when received == 0 && (verbose || size >= 10_000_000) ->
+      case ProgressEvent.Download(String file, long receivedBytes, long size)
+          when receivedBytes == 0 && (verbose || size >= 10_000_000) ->
           printer.note(
               Message.of(
                   "downloading " + file + " (" + ProblemFormatter.formatMegabytes(size) + ")"));
       case ProgressEvent.Phase(String subject, String phase) when verbose ->
           printer.status(phase + "  " + subject);
-      case ProgressEvent.Finished finished -> printFinished(finished, printer);
+      case ProgressEvent.Finished finishedEvent -> printFinished(finishedEvent, printer);
       case ProgressEvent.Note(Message message) -> printer.note(message);
       case ProgressEvent.WheelReplaced(String fileName) ->
           printer.note(
@@ -65,19 +65,22 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     }
   }
 
-  private static void printFinished(ProgressEvent.Finished finished, MessagePrinter printer) {
+  private static void printFinished(ProgressEvent.Finished finishedEvent, MessagePrinter printer) {
     String line =
-        switch (finished.outcome()) {
-          case BUILT -> ("built   " + finished.subject() + "  " + finished.detail()).strip();
-          case CACHED -> ("cached  " + finished.subject() + "  " + finished.detail()).strip();
-          case FETCHED -> "fetched " + finished.detail();
-          case LOCKED -> "locked  " + finished.subject();
-          case REPRODUCIBLE -> formatStatusLabel(finished, "same") + finished.subject();
-          case DIFFERENT -> ("differs " + finished.subject() + "  " + finished.detail()).strip();
-          case FAILED -> formatStatusLabel(finished, "failed") + finished.subject();
+        switch (finishedEvent.outcome()) {
+          case BUILT ->
+              ("built   " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
+          case CACHED ->
+              ("cached  " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
+          case FETCHED -> "fetched " + finishedEvent.detail();
+          case LOCKED -> "locked  " + finishedEvent.subject();
+          case REPRODUCIBLE -> formatStatusLabel(finishedEvent, "same") + finishedEvent.subject();
+          case DIFFERENT ->
+              ("differs " + finishedEvent.subject() + "  " + finishedEvent.detail()).strip();
+          case FAILED -> formatStatusLabel(finishedEvent, "failed") + finishedEvent.subject();
         };
     String style =
-        switch (finished.outcome()) {
+        switch (finishedEvent.outcome()) {
           case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> "green";
           case CACHED -> "cyan";
           case DIFFERENT, FAILED -> "bold,red";

@@ -24,82 +24,79 @@ public record ReproducibilityReportPrinter(
   private static final int MAX_LISTED_ITEMS = 5;
 
   /// Prints the results, writes the requested report files, and returns the exit code.
-  public int printResults(List<WheelReproducibilityResult> verdicts) {
+  public int printResults(List<WheelReproducibilityResult> results) {
     if (!quiet) {
-      printTable(verdicts);
+      printTable(results);
     }
-    verdicts.stream()
-        .filter(verdict -> !verdict.isReproducible())
-        .forEach(this::printFailureDetails);
-    printNotes(verdicts);
+    results.stream().filter(result -> !result.isReproducible()).forEach(this::printFailureDetails);
+    printNotes(results);
     if (!quiet) {
-      verdicts.forEach(this::printComparisonWithoutAsaman);
-      printSummary(verdicts);
+      results.forEach(this::printComparisonWithoutAsaman);
+      printSummary(results);
     }
     reportWriter.writeReports(
-        console, JsonReportFormatter.verdicts(AsamanVersion.nameAndVersion(), verdicts));
-    return verdicts.stream().allMatch(WheelReproducibilityResult::isReproducible)
+        console,
+        JsonReportFormatter.formatReproducibilityReport(AsamanVersion.nameAndVersion(), results));
+    return results.stream().allMatch(WheelReproducibilityResult::isReproducible)
         ? ExitCode.OK
         : ExitCode.FAILED;
   }
 
-  private void printTable(List<WheelReproducibilityResult> verdicts) {
+  private void printTable(List<WheelReproducibilityResult> results) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PACKAGE", "VERSION", "WHEEL", "SHA256", "REBUILDS", "TIME", "VERDICT"));
-    for (WheelReproducibilityResult verdict : verdicts) {
+    for (WheelReproducibilityResult result : results) {
       rows.add(
           List.of(
-              verdict.name(),
-              verdict.version(),
-              verdict.filename(),
-              verdict.sha256().isEmpty() ? "" : verdict.sha256().substring(0, 12),
-              "" + verdict.rebuilds().size(),
-              LiveProgressDisplay.formatDuration(verdict.duration().toNanos()),
-              verdict.verdict().toString()));
+              result.name(),
+              result.version(),
+              result.filename(),
+              result.sha256().isEmpty() ? "" : result.sha256().substring(0, 12),
+              "" + result.rebuilds().size(),
+              LiveProgressDisplay.formatDuration(result.duration().toNanos()),
+              result.verdict().toString()));
     }
     console.printTable(rows);
   }
 
-  private void printFailureDetails(WheelReproducibilityResult verdict) {
+  private void printFailureDetails(WheelReproducibilityResult result) {
     console.printLine("");
     console.printLine(
-        (verdict.isSdist() ? verdict.filename() : verdict.displayName())
-            + ": "
-            + verdict.verdict());
-    verdict
+        (result.isSdist() ? result.filename() : result.displayName()) + ": " + result.verdict());
+    result
         .problem()
         .ifPresent(problem ->
             ProblemFormatter.lines(problem).forEach(line -> console.printLine("  " + line)));
-    verdict.causes().forEach(this::printFinding);
+    result.causes().forEach(this::printFinding);
   }
 
   /// Prints each note about a limitation of the check once, followed by the affected packages.
-  private void printNotes(List<WheelReproducibilityResult> verdicts) {
+  private void printNotes(List<WheelReproducibilityResult> results) {
     Map<String, List<String>> subjectsByNote = new LinkedHashMap<>();
-    for (WheelReproducibilityResult verdict : verdicts) {
-      for (String note : verdict.notes()) {
-        subjectsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(verdict.displayName());
+    for (WheelReproducibilityResult result : results) {
+      for (String note : result.notes()) {
+        subjectsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(result.displayName());
       }
     }
     subjectsByNote.forEach((note, subjects) -> {
       console.printLine("");
       String names =
           ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MAX_LISTED_ITEMS);
-      console.resultNote(Message.of(note + " (" + names + ")"));
+      console.printResultNote(Message.of(note + " (" + names + ")"));
     });
   }
 
   /// Prints a table of the conditions that change the wheel, comparing builds with and without
   /// asaman. Prints nothing unless a build without asaman differed.
-  private void printComparisonWithoutAsaman(WheelReproducibilityResult verdict) {
+  private void printComparisonWithoutAsaman(WheelReproducibilityResult result) {
     List<NondeterminismFinding> findingsWithoutAsaman =
-        verdict.causesWithoutAsaman().orElse(List.of());
+        result.causesWithoutAsaman().orElse(List.of());
     if (findingsWithoutAsaman.isEmpty()) {
       return;
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("WHAT CHANGES", "BUILT WITH ASAMAN", "WITH OTHER TOOLS"));
-    Stream.of(verdict.causes(), findingsWithoutAsaman)
+    Stream.of(result.causes(), findingsWithoutAsaman)
         .flatMap(List::stream)
         .map(NondeterminismFinding::cause)
         .distinct()
@@ -107,15 +104,15 @@ public record ReproducibilityReportPrinter(
             rows.add(
                 List.of(
                     cause.toString(),
-                    formatSameOrDifferent(verdict.causes(), cause),
+                    formatSameOrDifferent(result.causes(), cause),
                     formatSameOrDifferent(findingsWithoutAsaman, cause))));
     console.printLine("");
-    console.printLine(verdict.displayName() + ":");
+    console.printLine(result.displayName() + ":");
     console.printTable(rows);
     List<NondeterminismFinding> unreportedFindings =
         findingsWithoutAsaman.stream()
             .filter(
-                finding -> formatSameOrDifferent(verdict.causes(), finding.cause()).equals("same"))
+                finding -> formatSameOrDifferent(result.causes(), finding.cause()).equals("same"))
             .toList();
     if (!unreportedFindings.isEmpty()) {
       console.printLine("");
@@ -142,21 +139,20 @@ public record ReproducibilityReportPrinter(
             BuildScriptNondeterminismScanner.findSuspectLines(project, finding.cause()).stream())
         .limit(MAX_LISTED_ITEMS)
         .forEach(line -> console.printLine("    look at " + line));
-    console.resultHint(NondeterminismFindingFormatter.formatHint(finding));
+    console.printResultHint(NondeterminismFindingFormatter.formatHint(finding));
   }
 
-  private void printSummary(List<WheelReproducibilityResult> verdicts) {
+  private void printSummary(List<WheelReproducibilityResult> results) {
 
     List<List<NondeterminismFinding>> resultsWithoutAsaman =
-        verdicts.stream().flatMap(verdict -> verdict.causesWithoutAsaman().stream()).toList();
+        results.stream().flatMap(result -> result.causesWithoutAsaman().stream()).toList();
     console.printLine("");
-    if (verdicts.stream().anyMatch(WheelReproducibilityResult::isSdist)) {
+    if (results.stream().anyMatch(WheelReproducibilityResult::isSdist)) {
       printReproducibleCount(
-          verdicts.stream().filter(WheelReproducibilityResult::isSdist).toList(),
+          results.stream().filter(WheelReproducibilityResult::isSdist).toList(),
           "source distribution");
     }
-    printReproducibleCount(
-        verdicts.stream().filter(verdict -> !verdict.isSdist()).toList(), "wheel");
+    printReproducibleCount(results.stream().filter(result -> !result.isSdist()).toList(), "wheel");
     if (!resultsWithoutAsaman.isEmpty()) {
       console.printLine(
           "reproducible with other tools, and SOURCE_DATE_EPOCH set: "
@@ -167,14 +163,14 @@ public record ReproducibilityReportPrinter(
   }
 
   private void printReproducibleCount(
-      List<WheelReproducibilityResult> verdicts, String distributionType) {
+      List<WheelReproducibilityResult> results, String distributionType) {
     console.printLine(
-        verdicts.stream().filter(WheelReproducibilityResult::isReproducible).count()
+        results.stream().filter(WheelReproducibilityResult::isReproducible).count()
             + " of "
-            + verdicts.size()
+            + results.size()
             + " "
             + distributionType
-            + (verdicts.size() == 1 ? " is" : "s are")
+            + (results.size() == 1 ? " is" : "s are")
             + " reproducible");
   }
 }

@@ -29,7 +29,7 @@ import org.asaman.sync.log.SyncChange;
 /// and `-` for removed packages.
 public final class SyncChangeFormatter {
   private static final int MAX_LISTED_PACKAGES = 8;
-  private static final int MAX_LISTED_TOOLS = 3;
+  private static final int MAX_LISTED_BUILD_DEPENDENCIES = 3;
 
   /// Explains the settings whose names mean nothing to a new user. The comments are only printed.
   private static final Map<String, String> COMMENTS_BY_SETTING =
@@ -51,8 +51,8 @@ public final class SyncChangeFormatter {
     Set<Release> releasesRemovedFromLock =
         changes.stream()
             .flatMap(change ->
-                change instanceof SyncChange.Locked lock
-                    ? lock.changes().removed().stream()
+                change instanceof SyncChange.Locked lockChange
+                    ? lockChange.changes().removed().stream()
                     : Stream.empty())
             .collect(Collectors.toSet());
     return changes.stream()
@@ -67,14 +67,14 @@ public final class SyncChangeFormatter {
       SyncChange change, Set<Release> alreadyListedReleases, boolean syncSucceeded) {
     return switch (change) {
       case SyncChange.Chosen settingsChange -> formatSettingsChange(settingsChange).stream();
-      case SyncChange.Locked(Path file, BuildLockDiff lock) ->
+      case SyncChange.Locked(Path file, BuildLockDiff lockDiff) ->
           Stream.concat(
               formatSection(
                   "wrote " + file,
-                  lock.removed(),
-                  syncSucceeded ? lock.added() : Set.of(),
+                  lockDiff.removed(),
+                  syncSucceeded ? lockDiff.added() : Set.of(),
                   alreadyListedReleases),
-              formatChangedPins(lock));
+              formatChangedPins(lockDiff));
       case SyncChange.Listed(Path file, Set<Release> changedReleases) ->
           formatSection("wrote " + file, changedReleases, changedReleases, alreadyListedReleases);
       case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
@@ -129,18 +129,19 @@ public final class SyncChangeFormatter {
     return "commit these files: " + formatPaths(files.paths());
   }
 
-  public static Optional<Message> ignoredFilesWarning(SyncChange.ToCommit files) {
+  public static Optional<Message> createIgnoredFilesWarning(SyncChange.ToCommit files) {
     return files
         .ignored()
-        .map(ignored ->
+        .map(ignoredFiles ->
             Message.of(
-                    "git ignores files that should be committed: " + formatPaths(ignored.paths()),
+                    "git ignores files that should be committed: "
+                        + formatPaths(ignoredFiles.paths()),
                     Hint.of(
                         "change the ignore rule at "
-                            + ProblemFormatter.abbreviateList(ignored.rules(), 3)))
+                            + ProblemFormatter.abbreviateList(ignoredFiles.rules(), 3)))
                 .withHints(
                     Hint.onlyIf(
-                        ignored.paths().stream().allMatch(Files::isDirectory),
+                        ignoredFiles.paths().stream().allMatch(Files::isDirectory),
                         "or host the wheels elsewhere, and pass that URL to `asaman sync --wheels-from`")));
   }
 
@@ -207,25 +208,29 @@ public final class SyncChangeFormatter {
   /// all changed build tools.
   private static Stream<String> formatChangedPins(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
-    List<String> tools = new ArrayList<>();
+    List<String> buildDependencyChanges = new ArrayList<>();
     SortedSet<ProjectName> affectedPackages = new TreeSet<>();
     boolean affectsAllBuilds = false;
     for (var change : changes.changedPins().entrySet()) {
       BuildLockDiff.Pin pin = change.getKey();
       if (pin.kind() == BuildLockDiff.Kind.LIBRARY || pin.kind() == BuildLockDiff.Kind.SETTING) {
-        lines.add(pin(pin) + users(change.getValue()));
+        lines.add(formatPinChange(pin) + formatAffectedPackages(change.getValue()));
       } else {
-        tools.add(pin.name().equals("python") ? 0 : tools.size(), pin(pin).strip());
+        buildDependencyChanges.add(
+            pin.name().equals("python") ? 0 : buildDependencyChanges.size(),
+            formatPinChange(pin).strip());
         affectedPackages.addAll(change.getValue().names());
         affectsAllBuilds |= change.getValue().shared();
       }
     }
-    if (!tools.isEmpty()) {
+    if (!buildDependencyChanges.isEmpty()) {
       lines.add(
           "   build tools"
-              + users(new BuildLockDiff.AffectedPackages(affectedPackages, affectsAllBuilds))
+              + formatAffectedPackages(
+                  new BuildLockDiff.AffectedPackages(affectedPackages, affectsAllBuilds))
               + ": "
-              + ProblemFormatter.abbreviateList(tools, MAX_LISTED_TOOLS));
+              + ProblemFormatter.abbreviateList(
+                  buildDependencyChanges, MAX_LISTED_BUILD_DEPENDENCIES));
     }
     return lines.stream();
   }
@@ -245,7 +250,7 @@ public final class SyncChangeFormatter {
         .toList();
   }
 
-  private static String pin(BuildLockDiff.Pin pin) {
+  private static String formatPinChange(BuildLockDiff.Pin pin) {
     return pin.before().isEmpty()
         ? " + " + pin.name() + " " + pin.after()
         : pin.after().isEmpty()
@@ -253,13 +258,14 @@ public final class SyncChangeFormatter {
             : "   " + pin.name() + " " + pin.before() + " -> " + pin.after();
   }
 
-  private static String users(BuildLockDiff.AffectedPackages users) {
-    if (users.shared()) {
+  private static String formatAffectedPackages(BuildLockDiff.AffectedPackages affectedPackages) {
+    if (affectedPackages.shared()) {
       return " in all builds";
     }
     String names =
         ProblemFormatter.abbreviateList(
-            users.names().stream().map(ProjectName::value).toList(), MAX_LISTED_PACKAGES);
+            affectedPackages.names().stream().map(ProjectName::value).toList(),
+            MAX_LISTED_PACKAGES);
     return names.isEmpty() ? "" : " in " + names;
   }
 }

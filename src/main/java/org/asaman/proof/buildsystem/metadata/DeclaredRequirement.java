@@ -141,8 +141,8 @@ public record DeclaredRequirement(
   }
 
   /// Returns the extra names in this requirement's markers, such as `test` for `extra == 'test'`.
-  public Stream<String> extras() {
-    return comparisons()
+  public Stream<String> findExtraNames() {
+    return streamComparisons()
         .filter(comparison -> variableNameOf(comparison).equals("extra"))
         .map(DeclaredRequirement::literalValueOf);
   }
@@ -170,18 +170,18 @@ public record DeclaredRequirement(
   }
 
   public boolean isOptional() {
-    return extras().findAny().isPresent();
+    return findExtraNames().findAny().isPresent();
   }
 
-  Stream<Marker.Comparison> comparisons() {
-    return markers.stream().flatMap(DeclaredRequirement::comparisons);
+  Stream<Marker.Comparison> streamComparisons() {
+    return markers.stream().flatMap(DeclaredRequirement::streamComparisons);
   }
 
-  private static Stream<Marker.Comparison> comparisons(Marker marker) {
+  private static Stream<Marker.Comparison> streamComparisons(Marker marker) {
     return switch (marker) {
       case Marker.Comparison comparison -> Stream.of(comparison);
       case Marker.Compound(List<Marker> operands, _) ->
-          operands.stream().flatMap(DeclaredRequirement::comparisons);
+          operands.stream().flatMap(DeclaredRequirement::streamComparisons);
     };
   }
 

@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// Compares sets of requirements by meaning rather than by text, because build backends rewrite
 /// version specifiers and markers.
 ///
-/// [MarkerImplicationSolver] compares the markers.
+/// [EnvironmentMarkerSolver] compares the markers.
 public final class RequirementSetComparer {
   private static final int MAX_STEPS = 4_000_000;
   private static final int MAX_CANDIDATES_PER_PACKAGE = 200;
@@ -115,7 +115,7 @@ public final class RequirementSetComparer {
         }
         for (DeclaredRequirement requirement : declaredRequirements) {
           for (String extra : parentReference.requiredPackage().extras()) {
-            if (requirement.extras().anyMatch(extra::equals)) {
+            if (requirement.findExtraNames().anyMatch(extra::equals)) {
               stepCount += 100;
               List<Marker> markers = new ArrayList<>(parentReference.markers());
               requirement.markers().forEach(marker -> markers.add(substituteExtra(marker, extra)));
@@ -183,7 +183,7 @@ public final class RequirementSetComparer {
                 : candidate.markers().equals(requirement.markers()))) {
       return true;
     }
-    MarkerImplicationSolver solver = new MarkerImplicationSolver(requiresPython);
+    EnvironmentMarkerSolver solver = new EnvironmentMarkerSolver(requiresPython);
     boolean isImplied = !isStepLimitExceeded() && solver.implies(requirement, candidates);
     stepCount += solver.stepCount();
     return isImplied;

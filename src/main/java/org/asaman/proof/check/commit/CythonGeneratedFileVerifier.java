@@ -34,7 +34,7 @@ record CythonGeneratedFileVerifier(
     ReleaseFilesWithGitBlobIds releaseFiles,
     CommitFileTree commitFiles,
     PublishedWheelRebuilder rebuilder,
-    ReleaseToCommitFindingCollector collector) {
+    CommitDifferenceCollector collector) {
   /// Matches C and C++ file paths that Cython cannot mistake for a command-line option or a glob.
   private static final Pattern SAFE_OUTPUT_PATH = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
@@ -69,7 +69,7 @@ record CythonGeneratedFileVerifier(
     // Use only one Cython version. Otherwise a release could trigger an unlimited number of builds.
     Version cythonVersion = jobs.getFirst().cythonVersion();
     jobs.removeIf(job -> !job.cythonVersion().equals(cythonVersion));
-    PublishedWheelRebuilder.ToolSelection.Resolved tools =
+    PublishedWheelRebuilder.ToolSelection.Resolved buildDependencies =
         new PublishedWheelRebuilder.ToolSelection.Resolved(
             List.of("cython==" + cythonVersion, "setuptools"),
             commitFiles.commit().time().plus(Duration.ofDays(1)));
@@ -83,7 +83,7 @@ record CythonGeneratedFileVerifier(
           rebuilder.buildSdist(
               rebuilder.readFolder(
                   wrapperProject, release, PackageBuildConfig.NONE, outputDirectory),
-              tools,
+              buildDependencies,
               BuildVariant.NONE,
               outputDirectory);
       Map<String, FileContentFingerprint> generatedFingerprints;

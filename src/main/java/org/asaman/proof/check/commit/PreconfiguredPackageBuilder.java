@@ -13,16 +13,16 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.proof.result.recipe.BuildToolVersionConstrainer;
+import org.asaman.proof.result.recipe.BuildDependencyConstraints;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Builds source packages with a fixed choice of build tools and options.
 ///
-/// @param tools the build tool versions
+/// @param buildDependencies the build tool versions
 /// @param recipe the options of an earlier rebuild, or empty to build as an installer would
 record PreconfiguredPackageBuilder(
-    ToolSelection.Resolved tools,
+    ToolSelection.Resolved buildDependencies,
     PublishedWheelRebuilder rebuilder,
     Optional<RebuildRecipe> recipe) {
   private static final SdistFileListing EMPTY_LISTING =
@@ -46,14 +46,16 @@ record PreconfiguredPackageBuilder(
         Optional.empty());
   }
 
-  PreconfiguredPackageBuilder withToolVersions(List<String> toolRequirements) {
+  PreconfiguredPackageBuilder withBuildDependencies(List<String> buildRequirements) {
     return new PreconfiguredPackageBuilder(
-        new ToolSelection.Resolved(toolRequirements, tools.cutoff()), rebuilder, recipe);
+        new ToolSelection.Resolved(buildRequirements, buildDependencies.cutoff()),
+        rebuilder,
+        recipe);
   }
 
   /// Returns a copy of this builder that uses the newest build tools available at the cutoff date.
-  PreconfiguredPackageBuilder withUnpinnedTools() {
-    return withToolVersions(List.of());
+  PreconfiguredPackageBuilder withUnpinnedBuildDependencies() {
+    return withBuildDependencies(List.of());
   }
 
   PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
@@ -63,16 +65,18 @@ record PreconfiguredPackageBuilder(
   PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistFileListing listing)
       throws InterruptedException {
     return recipe.isPresent()
-        ? recipe.get().build(rebuilder, source, listing, tools)
+        ? recipe.get().build(rebuilder, source, listing, buildDependencies)
         : PublisherBuildSettings.ofPipBuild()
-            .build(rebuilder, source, listing, tools, Optional.empty(), Optional.empty());
+            .build(
+                rebuilder, source, listing, buildDependencies, Optional.empty(), Optional.empty());
   }
 
   /// Builds an sdist in `workDirectory` and returns its path.
   Path buildSdist(SourcePackage source, Path workDirectory) throws InterruptedException {
     return rebuilder.buildSdist(
-        BuildToolVersionConstrainer.addBuildConstraints(source, tools),
-        new ToolSelection.Resolved(source.config().extraBuildRequires(), tools.cutoff()),
+        BuildDependencyConstraints.addBuildConstraints(source, buildDependencies),
+        new ToolSelection.Resolved(
+            source.config().extraBuildRequires(), buildDependencies.cutoff()),
         BuildVariant.NONE,
         workDirectory);
   }

@@ -12,8 +12,8 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.CommitToSdistPathMapper;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
+import org.asaman.proof.check.rules.AllowVersionFromGitTagRule;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.check.rules.VersionFromGitTagRule;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
@@ -42,8 +42,8 @@ public final class ReleaseToCommitComparer {
       List<VerificationFinding> findings,
       List<VerificationFinding> uncheckedFindings,
       List<String> notes,
-      StraySdistFileInWheelDetector strayFileDetector,
-      AlreadyComparedReleaseFiles comparedFiles) {}
+      UncommittedFileInWheelDetector strayFileDetector,
+      KnownCommitDifferences knownDifferences) {}
 
   /// Compares the release's files with the commit. If differences remain, builds the commit in the
   /// sandbox to see whether the build generates them.
@@ -61,7 +61,7 @@ public final class ReleaseToCommitComparer {
       throws InterruptedException {
     CommitFileTree commit = new CommitFileTree(tree, projectDirectory, releaseFiles);
     StaticallyAnalyzedProject project = analyzeProject(commit, releaseFiles.files(), release);
-    ReleaseToCommitFindingCollector collector = new ReleaseToCommitFindingCollector();
+    CommitDifferenceCollector collector = new CommitDifferenceCollector();
     if (releaseFiles.files() instanceof WheelFileTree wheel) {
       compareWheel(WheelName.parse(releaseFiles.fileName()), wheel, project, collector.findings);
     } else if (releaseFiles.files() instanceof SdistFileTree sdist) {
@@ -71,7 +71,7 @@ public final class ReleaseToCommitComparer {
       if (collector.findings.sortedFindings().isEmpty()) {
         break;
       }
-      new BuildGeneratedFileVerifier(release, releaseFiles, commit, rebuilder, collector)
+      new GeneratedSourceFileVerifier(release, releaseFiles, commit, rebuilder, collector)
           .run(config);
       if (!mayDependOnPythonVersion(commit, collector.findings)
           && !hasOnlyCythonFindings(commit, collector.findings)) {
@@ -140,9 +140,9 @@ public final class ReleaseToCommitComparer {
                 && commit
                     .findAncestorTreesContaining(StaticallyAnalyzedProject.PROJECT_FILE_NAMES)
                     .stream()
-                    .anyMatch(parentDirectory ->
+                    .anyMatch(parentTree ->
                         (name.isEmpty() && !commit.hasFile("setup.py"))
-                            || StaticallyAnalyzedProject.analyze(parentDirectory, release)
+                            || StaticallyAnalyzedProject.analyze(parentTree, release)
                                 .declaresReleaseName()));
     return name.filter(Predicate.not(release::hasName))
         .map("it is the project "::concat)
@@ -154,8 +154,8 @@ public final class ReleaseToCommitComparer {
                     Version.tryParse(versionText)
                         .filter(version -> !version.equals(release.version()))
                         .isPresent())
-                .filter(
-                    versionText -> !VersionFromGitTagRule.tagOverridesVersion(project, versionText))
+                .filter(versionText ->
+                    !AllowVersionFromGitTagRule.tagOverridesVersion(project, versionText))
                 .map("it has the version "::concat))
         .or(() ->
             Optional.of(commit.projectDirectory() + " is not the project's own folder")
@@ -191,7 +191,7 @@ public final class ReleaseToCommitComparer {
       CommitFileTree commit, FindingCollector findings) {
     return findings.sortedFindings().stream()
             .map(VerificationFinding::path)
-            .allMatch(BuildGeneratedFileVerifier::isMetadata)
+            .allMatch(GeneratedSourceFileVerifier::isMetadata)
         && commit.readText("setup.py").contains("version_info");
   }
 

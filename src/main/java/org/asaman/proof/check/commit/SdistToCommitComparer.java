@@ -14,7 +14,7 @@ import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
-import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -31,7 +31,7 @@ record SdistToCommitComparer(
     SdistFileTree sdist,
     CommitFileTree commit,
     StaticallyAnalyzedProject commitProject,
-    ReleaseToCommitFindingCollector collector) {
+    CommitDifferenceCollector collector) {
 
   void compare() {
     StaticallyAnalyzedProject sdistProject = analyzeSdist();
@@ -114,17 +114,17 @@ record SdistToCommitComparer(
     sdist.paths().stream()
         .filter(path ->
             !collector.findings.hasFinding(path)
-                && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path))
+                && ArchiveStructureFindingFactory.becameExecutable(fileTrees, path))
         .forEach(path ->
             collector.findings.add(
-                ArchiveMemberFindingFactory.createExecutableBitFinding(path, true)));
+                ArchiveStructureFindingFactory.createExecutableBitFinding(path, true)));
     for (String directory : sdist.emptyDirectories()) {
       String path = ArchiveMemberPaths.normalize(directory);
       if (!commit.hasDirectory(directory)
           && !commit.isSubmodule(path)
           && commitProject.buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))) {
         collector.findings.add(
-            ArchiveMemberFindingFactory.createEmptyDirectoryFinding(directory, true, _ -> true));
+            ArchiveStructureFindingFactory.createEmptyDirectoryFinding(directory, true, _ -> true));
       }
     }
   }
@@ -145,8 +145,8 @@ record SdistToCommitComparer(
           }
         });
     commitContents
-        .compileTargets()
-        .findSourcesMissingFrom(sdistContents.compileTargets())
+        .nativeBinaries()
+        .findSourcesMissingFrom(sdistContents.nativeBinaries())
         .filter(path -> commit.hasFile(path) && !sdist.hasFile(path))
         .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
     commitContents
@@ -219,8 +219,8 @@ record SdistToCommitComparer(
                 == sdistProject.predictedContents().isIncomplete()
             && commitProject
                 .predictedContents()
-                .compileTargets()
-                .containsAllTargetsOf(sdistProject.predictedContents().compileTargets())
+                .nativeBinaries()
+                .containsAll(sdistProject.predictedContents().nativeBinaries())
             && new HashSet<>(sdistMetadata.entryPoints().certainItems())
                 .containsAll(commitMetadata.entryPoints().certainItems())
             && new RequirementSetComparer(

@@ -12,8 +12,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
-import org.asaman.proof.check.rules.DeclaredMachineCodeRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.FindingExcerptLoader;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
@@ -81,23 +81,23 @@ public final class WheelToSdistComparer {
       }
     }
     reportMissingFiles();
-    ArchiveMemberFindingFactory.findInstallPathCollisions(wheel)
+    ArchiveStructureFindingFactory.findInstallPathCollisions(wheel)
         .forEach(findingCollector::addIfAbsentOrInformational);
     publishedFiles
         .originalPaths()
         .forEach((path, member) -> {
           if (!findingCollector.hasFinding(member)
-              && ArchiveMemberFindingFactory.becameExecutable(fileTrees, path)) {
+              && ArchiveStructureFindingFactory.becameExecutable(fileTrees, path)) {
             findingCollector.add(
-                ArchiveMemberFindingFactory.createExecutableBitFinding(member, true));
+                ArchiveStructureFindingFactory.createExecutableBitFinding(member, true));
           }
         });
     wheel.emptyDirectories().stream()
         .filter(directory ->
-            !DeclaredMachineCodeRule.isInBundledLibraryDirectory(source.release(), directory))
+            !AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
         .forEach(directory ->
             findingCollector.add(
-                ArchiveMemberFindingFactory.createEmptyDirectoryFinding(
+                ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
                     directory, true, publishedFiles::hasDirectory)));
     Map<String, String> installPathsByMember = new HashMap<>();
     publishedFiles
@@ -156,12 +156,12 @@ public final class WheelToSdistComparer {
     findingCollector.downgradeIfNeverLoaded(fileTrees, path, member);
   }
 
-  private static Kind toSourceKind(FindingType rule) {
-    return rule == FindingType.BUILT_CODE
+  private static Kind toSourceKind(FindingType findingType) {
+    return findingType == FindingType.BUILT_CODE
         ? Kind.MACHINE_CODE
-        : rule == FindingType.LINE_ENDS
-                || rule == FindingType.COPY
-                || rule == FindingType.SOURCE_DOCUMENT
+        : findingType == FindingType.LINE_ENDS
+                || findingType == FindingType.COPY
+                || findingType == FindingType.SOURCE_DOCUMENT
             ? Kind.COPIED
             : Kind.GENERATED;
   }
@@ -180,7 +180,7 @@ public final class WheelToSdistComparer {
       findingCollector.add(
           path.endsWith("/RECORD") ? FindingType.FOREIGN_RECORD : FindingType.MALFORMED_METADATA,
           member);
-    } else if (DeclaredMachineCodeRule.isMachineCode(publishedFiles, path)
+    } else if (AllowDeclaredNativeBinaryRule.isMachineCode(publishedFiles, path)
         && findSourceWithSameContent(path).isEmpty()) {
       findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, member);
     } else if (FileExecutionRisk.runsAtPythonStartup(member)) {
@@ -195,12 +195,12 @@ public final class WheelToSdistComparer {
               .filter(inputPath -> !inputPath.equals(path))
               .flatMap(fileTrees::findSourcePath);
       Optional<String> relatedSource = generatorInput.or(() -> findSourceWithSameContent(path));
-      FindingType rule =
+      FindingType findingType =
           generatorInput.isPresent()
               ? FindingType.GENERATED_FILE
               : relatedSource.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
       findingCollector.add(
-          VerificationFinding.of(rule, member)
+          VerificationFinding.of(findingType, member)
               .withHeadlineDetail(
                   relatedSource
                       .map(FindingCollector::sanitizeDetail)

@@ -23,8 +23,8 @@ import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -35,7 +35,7 @@ record MatchingCompilerFinder(
     PublishedToRebuiltWheelComparer comparer,
     PublishedWheelRebuilder wheelRebuilder,
     RecipeBuilder recipeBuilder,
-    RustCrateCutoffDateSelector crateCutoffs,
+    RustDependencyVersionPolicy crateCutoffs,
     ProgressListener listener) {
   /// A callback that builds a wheel with the tools and settings of a [RebuildRecipe].
   interface RecipeBuilder {
@@ -104,7 +104,7 @@ record MatchingCompilerFinder(
     CompilerAttempt attempt = selectFinalResult(recipe, baseline, closestAttempt, isTransient);
     return new CompilerAttempt(
         attempt.recipe(),
-        RustCrateCutoffDateSelector.flagMismatchedCrates(
+        RustDependencyVersionPolicy.flagMismatchedCrates(
             attempt.comparison(),
             findMismatchedCrates(compilerGuesser, closestAttempt),
             comparer.publishedWheel()),
@@ -203,7 +203,7 @@ record MatchingCompilerFinder(
     List<String> resolvedCrates = attempt.recipe().compilation().orElseThrow().crateVersions();
     return resolvedCrates.isEmpty()
         ? List.of()
-        : RustCrateCutoffDateSelector.findMismatchedCrates(
+        : RustDependencyVersionPolicy.findMismatchedCrates(
             compilerGuesser.crateVersions(),
             inspectRebuiltWheel(attempt).crateVersions(),
             resolvedCrates);
@@ -295,7 +295,7 @@ record MatchingCompilerFinder(
             : "; "
                 + closestFindings.getFirst().path()
                 + " "
-                + ResultAndFindingFormatter.describeFinding(closestFindings.getFirst());
+                + VerificationMessageFormatter.describeFinding(closestFindings.getFirst());
     return markUnproven(
         recipe,
         baseline.withFindings(findings, List.of()),

@@ -10,6 +10,6 @@ import org.asaman.formats.digest.Digest;
 /// Caches the rebuilds and sdist listings of one release, for reuse when verifying the release's
 /// other wheels.
 public final class PerReleaseRebuildCache {
-  final List<RebuildRecipeWithResult> rebuilds = new ArrayList<>();
+  final List<WheelRebuildAttempt> rebuilds = new ArrayList<>();
   final Map<Digest, SdistFileListing> sdistListings = new HashMap<>();
 }

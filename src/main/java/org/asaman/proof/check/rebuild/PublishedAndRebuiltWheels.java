@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.DeclaredMachineCodeRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.NeverLoadedFileDetector;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
-import org.asaman.proof.check.rules.RebuiltMachineCodeRules;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.diff.MachineCodeReportFactory;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
@@ -78,7 +78,7 @@ final class PublishedAndRebuiltWheels {
   }
 
   boolean isBundledLibraryDirectory(String directory) {
-    return DeclaredMachineCodeRule.isInBundledLibraryDirectory(release, directory);
+    return AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
   }
 
   /// Returns the rule, if any, under which a file's difference between the published and rebuilt
@@ -122,7 +122,7 @@ final class PublishedAndRebuiltWheels {
   /// Describes the features of a published binary, such as imported functions, that the rebuilt
   /// binary does not account for.
   List<String> findUnexplainedCapabilities(String path) {
-    return RebuiltMachineCodeRules.findUnexplainedSymbolsAndStrings(
+    return AllowRebuiltBinaryDifferenceRules.findUnexplainedSymbolsAndStrings(
         fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
 
@@ -136,15 +136,15 @@ final class PublishedAndRebuiltWheels {
     if (!finding.isUnprovenMachineCode()
         || !published.hasFile(path)
         || !rebuilt.hasFile(path)
-        || !RebuiltMachineCodeRules.isCompiledElfInBothWheels(
+        || !AllowRebuiltBinaryDifferenceRules.isCompiledElfInBothWheels(
             fileTrees, installPathsByMember.getOrDefault(path, ""))) {
       return finding;
     }
     JvmHeapTrimmer.trim();
     byte[] publishedBytes =
-        published.readBytes(path, RebuiltMachineCodeRules.MAX_BINARY_BYTES).orElseThrow();
+        published.readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES).orElseThrow();
     byte[] rebuiltBytes =
-        rebuilt.readBytes(path, RebuiltMachineCodeRules.MAX_BINARY_BYTES).orElseThrow();
+        rebuilt.readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES).orElseThrow();
     AuditwheelBundledLibraries bundle =
         path.equals(installPathsByMember.get(path))
             ? AuditwheelBundledLibraries.of(

@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
@@ -98,7 +98,7 @@ record PublishedToRebuiltWheelComparer(
     // which one wins, and the rebuild may have sorted its members to match the published wheel.
     List<VerificationFinding> findings =
         isIdentical
-            ? ArchiveMemberFindingFactory.findInstallPathCollisions(wheels.published)
+            ? ArchiveStructureFindingFactory.findInstallPathCollisions(wheels.published)
             : RebuildFindingFactory.createFindings(
                 wheels,
                 publishedWheel.properties(),
@@ -119,7 +119,7 @@ record PublishedToRebuiltWheelComparer(
     String publishedName = publishedWheel.name().fileName();
     boolean hasSameName = rebuiltWheel.fileName().equals(publishedName);
     List<VerificationFinding> rankingFindings =
-        RebuildComparisonResult.findingsForRanking(findings);
+        RebuildComparisonResult.selectFindingsForRanking(findings);
     ByteForByteMatchStatus byteMatchStatus =
         !hasSameName || !isSameExceptTimestamps
             ? ByteForByteMatchStatus.NO
@@ -134,7 +134,7 @@ record PublishedToRebuiltWheelComparer(
         new RebuildMismatchCauseFinder(
                 publishedWheel.properties(), rebuiltProperties, sdist, wheels)
             .findCauses(similarity, rankingFindings, publishedName, rebuiltWheel.fileName());
-    boolean differsWithAnyTools =
+    boolean differsWithAnyBuildDependencies =
         findings.stream()
             .anyMatch(finding ->
                 finding.category() == FindingCategory.NOT_IN_SDIST
@@ -149,7 +149,7 @@ record PublishedToRebuiltWheelComparer(
         rebuiltWheel,
         hasSameName,
         rebuiltProperties.hasMachineCode(),
-        differsWithAnyTools);
+        differsWithAnyBuildDependencies);
   }
 
   private static RebuildSimilarityLevel classifySimilarity(List<VerificationFinding> findings) {

@@ -15,7 +15,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.rules.RebuiltMachineCodeRules;
+import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.compare.diff.ElfCompilerInfo;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.recipe.GccOptionAllowlist;
@@ -46,7 +46,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
                       && !path.contains(".libs/"))
               .flatMap(path ->
                   files
-                      .readBytes(path, RebuiltMachineCodeRules.MAX_BINARY_BYTES)
+                      .readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES)
                       .flatMap(ElfCompilerInfo::of)
                       .stream())
               .toList());
@@ -301,23 +301,28 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
 
   /// Returns `name==version` requirements for the build tools, with Cython changed to the
   /// publisher's version. Returns empty if no change is needed or that version is unknown.
-  Optional<List<String>> pinPublisherCython(List<RebuildRecipe.BuildTool> tools) {
+  Optional<List<String>> pinPublisherCython(
+      List<RebuildRecipe.BuildDependencyWheel> buildDependencies) {
     return findFirstValue(ElfCompilerInfo::cythonVersion)
         .filter(cythonVersion ->
-            tools.stream()
-                .anyMatch(tool -> isCython(tool) && !tool.version().equals(cythonVersion)))
+            buildDependencies.stream()
+                .anyMatch(dependency ->
+                    isCython(dependency) && !dependency.version().equals(cythonVersion)))
         .map(cythonVersion ->
-            tools.stream()
-                .map(tool -> tool.name() + "==" + (isCython(tool) ? cythonVersion : tool.version()))
+            buildDependencies.stream()
+                .map(dependency ->
+                    dependency.name()
+                        + "=="
+                        + (isCython(dependency) ? cythonVersion : dependency.version()))
                 .toList());
   }
 
-  private static boolean isCython(RebuildRecipe.BuildTool tool) {
-    return tool.name().equals("cython");
+  private static boolean isCython(RebuildRecipe.BuildDependencyWheel dependency) {
+    return dependency.name().equals("cython");
   }
 
-  private boolean anyModuleHas(ElfCompilerInfo.BuildMarker trait) {
-    return modules.stream().anyMatch(module -> module.buildMarkers().contains(trait));
+  private boolean anyModuleHas(ElfCompilerInfo.BuildMarker marker) {
+    return modules.stream().anyMatch(module -> module.buildMarkers().contains(marker));
   }
 
   private Optional<String> findBuildDirectory(

@@ -31,14 +31,14 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
   /// umask.
   SourceFileAttributes guessSourcePermissions() {
     Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
-    int votes = 0;
+    int matchesMinusMismatches = 0;
     for (Map.Entry<String, Integer> file : wheel.modesByPath().entrySet()) {
       Integer sdistMode = writableModes.get(wheel.sha256(file.getKey()));
       if (sdistMode != null && !file.getKey().endsWith(".py")) {
-        votes += sdistMode.equals(file.getValue()) ? 1 : -1;
+        matchesMinusMismatches += sdistMode.equals(file.getValue()) ? 1 : -1;
       }
     }
-    return votes > 0 && wheel.zipSystem() != 0
+    return matchesMinusMismatches > 0 && wheel.zipSystem() != 0
         ? SourceFileAttributes.AS_PACKED
         : SourceFileAttributes.FILTERED;
   }

@@ -17,8 +17,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///
 /// @param hasSameName whether both wheels have the same file name
-/// @param differsWithAnyTools whether the published wheel has a change that no build tool version
-///   could explain, such as an added file
+/// @param differsWithAnyBuildDependencies whether the published wheel has a change that no build
+///   tool version could explain, such as an added file
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
@@ -27,7 +27,7 @@ record RebuildComparisonResult(
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
     boolean hasSameName,
     boolean rebuiltHasMachineCode,
-    boolean differsWithAnyTools) {
+    boolean differsWithAnyBuildDependencies) {
   static final Comparator<RebuildComparisonResult> CLOSEST_FIRST =
       Comparator.comparing(RebuildComparisonResult::similarity)
           .thenComparing(comparison -> !comparison.hasSameName())
@@ -40,7 +40,7 @@ record RebuildComparisonResult(
 
   /// Returns the findings that are used to rank rebuild attempts. Omits findings about permissions
   /// and directories, which already count as archive differences.
-  static List<VerificationFinding> findingsForRanking(List<VerificationFinding> findings) {
+  static List<VerificationFinding> selectFindingsForRanking(List<VerificationFinding> findings) {
     return findings.stream()
         .filter(finding -> !finding.type().isAboutArchiveStructure())
         .map(VerificationFinding::treatNoteAsHarmless)
@@ -61,7 +61,7 @@ record RebuildComparisonResult(
     return findings.stream()
             .map(VerificationFinding::category)
             .anyMatch(Set.of(FindingCategory.MACHINE_CODE, FindingCategory.COMPILED)::contains)
-        && findingsForRanking(findings).stream()
+        && selectFindingsForRanking(findings).stream()
             .allMatch(finding ->
                 switch (finding.category()) {
                   case MACHINE_CODE, COMPILED, GRAFTED, INERT, RECORD, ARCHIVE -> true;
@@ -73,7 +73,7 @@ record RebuildComparisonResult(
   /// Returns true if the wheels differ only by extra files in the published wheel that are neither
   /// in the sdist nor typical build output.
   boolean differsOnlyByExtraFiles() {
-    return findingsForRanking(findings).stream()
+    return selectFindingsForRanking(findings).stream()
         .allMatch(finding ->
             switch (finding.category()) {
               case RECORD, ARCHIVE -> true;
@@ -89,7 +89,7 @@ record RebuildComparisonResult(
   /// Returns true if the wheels' contents differ only in the order or formatting of `Requires-Dist`
   /// entries.
   boolean onlyListsRequirementsDifferently() {
-    return findingsForRanking(findings).stream()
+    return selectFindingsForRanking(findings).stream()
         .allMatch(finding ->
             switch (finding.type()) {
               case RECORD, ARCHIVE -> true;
@@ -108,14 +108,14 @@ record RebuildComparisonResult(
   /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
   boolean confirmsUnexplainedFiles(Set<String> unexplainedPaths) {
     return hasSameName
-        && differsWithAnyTools
+        && differsWithAnyBuildDependencies
         && findings.stream()
             .filter(finding -> finding.isMismatch())
             .map(VerificationFinding::path)
-            .allMatch(path -> unexplainedPaths.contains(path) && !dependsOnTools(path));
+            .allMatch(path -> unexplainedPaths.contains(path) && !dependsOnBuildEnvironment(path));
   }
 
-  private static boolean dependsOnTools(String path) {
+  private static boolean dependsOnBuildEnvironment(String path) {
     return VerificationFinding.isDistInfoPath(path)
         || WheelArchiveProperties.hasLibraryName(path)
         || RebuildMismatchCauseFinder.isVersionFile(path)
@@ -148,7 +148,7 @@ record RebuildComparisonResult(
         rebuiltWheel,
         hasSameName,
         rebuiltHasMachineCode,
-        differsWithAnyTools);
+        differsWithAnyBuildDependencies);
   }
 
   RebuildComparisonResult withNotes(List<VerificationFinding> notes) {

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.proof.check.rules.ArchiveMemberFindingFactory;
+import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.FindingExcerptLoader;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.InstallMismatch;
@@ -77,7 +77,7 @@ record RebuildFindingFactory(
     differencesByMember.forEach(
         (path, differences) -> findings.add(factory.createFinding(path, differences)));
     findings.addAll(factory.createModeAndDirectoryFindings(findings));
-    findings.addAll(ArchiveMemberFindingFactory.findInstallPathCollisions(wheels.published));
+    findings.addAll(ArchiveStructureFindingFactory.findInstallPathCollisions(wheels.published));
     findings.sort(VerificationFinding.WORST_FIRST.thenComparing(VerificationFinding::path));
     return FindingExcerptLoader.attachExcerptsFromArchive(findings, wheels.published);
   }
@@ -99,12 +99,12 @@ record RebuildFindingFactory(
       String path = mismatch.path();
       if (mismatch.kind() == MismatchKind.EXECUTABLE_BIT && !nativeLibraries.contains(path)) {
         findings.add(
-            ArchiveMemberFindingFactory.createExecutableBitFinding(
+            ArchiveStructureFindingFactory.createExecutableBitFinding(
                 path, !wheels.rebuilt.isExecutable(path)));
       } else if (mismatch.kind() == MismatchKind.EMPTY_FOLDER
           && (nativeLibraries.isEmpty() || !wheels.isBundledLibraryDirectory(path))) {
         findings.add(
-            ArchiveMemberFindingFactory.createEmptyDirectoryFinding(
+            ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
                 path, emptyDirectories.contains(path), wheels::rebuiltHasDirectory));
       }
     }
@@ -121,13 +121,13 @@ record RebuildFindingFactory(
     }
     Optional<HarmlessDifferenceRuleRegistry.RuleMatch> explanation =
         wheels.differsInType(path) ? Optional.empty() : wheels.findHarmlessExplanation(path);
-    FindingType rule =
+    FindingType findingType =
         explanation
             .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
             .orElseGet(() -> classifyUnexplainedDifference(path, differences));
     AddedLineFinder addedLineFinder = new AddedLineFinder(wheels, path);
     Optional<FindingHeadlineDetail> headlineDetail =
-        switch (rule) {
+        switch (findingType) {
           case ADDED_FILE ->
               FileExecutionRisk.runsAtPythonStartup(path)
                   ? addedLineFinder.findFirstAddedLine().map(FindingHeadlineDetail.AddedLine::new)
@@ -146,9 +146,9 @@ record RebuildFindingFactory(
                   new FindingHeadlineDetail.ExplainingRule(harmlessReason.ruleName()));
         };
     VerificationFinding finding =
-        new VerificationFinding(rule, path, isInPublished, isInRebuilt, differences)
+        new VerificationFinding(findingType, path, isInPublished, isInRebuilt, differences)
             .withHeadlineDetail(headlineDetail);
-    return rule == FindingType.OTHER_COMPILER
+    return findingType == FindingType.OTHER_COMPILER
         ? finding
         : wheels.addFingerprint(
             explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asNote() : finding);

@@ -56,13 +56,12 @@ record RebuildRecipeFinder(
 
   /// Builds once with the settings in the user's recipe file, and compares the result with the
   /// published wheel.
-  RebuildRecipeWithResult buildFromRecipe(WheelToVerify.ByRecipe request)
-      throws InterruptedException {
+  WheelRebuildAttempt buildFromRecipe(WheelToVerify.ByRecipe request) throws InterruptedException {
     RebuildRecipe recipe = request.recipe();
     resultCollector.attemptCount = 1;
     listener.onEvent(new ProgressEvent.Phase(request.release().displayName(), "recipe"));
     if (recipe.hermetic().isPresent()) {
-      return new RebuildRecipeWithResult(
+      return new WheelRebuildAttempt(
           recipe,
           context.comparer().compare(context.build(interpreters.preferredRebuilder(), request)),
           List.of());
@@ -90,11 +89,11 @@ record RebuildRecipeFinder(
                       "the recorded build used no root file system image",
                       Hint.of("remove `--root`"))));
     }
-    return new RebuildRecipeWithResult(
+    return new WheelRebuildAttempt(
         recipe, context.comparer().compare(context.build(rebuilder, request)), List.of());
   }
 
-  RebuildRecipeWithResult findClosestRebuild() throws InterruptedException {
+  WheelRebuildAttempt findClosestRebuild() throws InterruptedException {
     InspectedPublishedWheel wheel = context.comparer().publishedWheel();
     DistributionFile sdist = context.publishedFiles().sdist();
 
@@ -151,12 +150,11 @@ record RebuildRecipeFinder(
                 .isPresent(),
             canonicalTime,
             resultCollector.fetcher::findNewestSetuptoolsAt);
-    Optional<RebuildRecipeWithResult> reusableRebuild = findReusableRebuild(pythonVersions);
+    Optional<WheelRebuildAttempt> reusableRebuild = findReusableRebuild(pythonVersions);
     if (reusableRebuild.isPresent()) {
       return reusableRebuild.get();
     }
-    RebuildRecipeWithResult closestRebuild =
-        searchWithCompilerFallback(wheel, guesser, pythonVersions);
+    WheelRebuildAttempt closestRebuild = searchWithCompilerFallback(wheel, guesser, pythonVersions);
     if (checksMachineCode) {
       closestRebuild = rebuildWithPublisherCython(closestRebuild);
     }
@@ -208,7 +206,7 @@ record RebuildRecipeFinder(
 
   /// Searches for the closest rebuild using this machine's compiler. If the build fails and machine
   /// code checks are on, searches again with the publisher's compiler version.
-  private RebuildRecipeWithResult searchWithCompilerFallback(
+  private WheelRebuildAttempt searchWithCompilerFallback(
       InspectedPublishedWheel wheel, RebuildRecipeGuesser guesser, List<String> pythonVersions)
       throws InterruptedException {
     try {
@@ -241,10 +239,10 @@ record RebuildRecipeFinder(
 
   /// Builds with each candidate's pinned toolchain until a rebuild is identical to the published
   /// wheel. Returns the closest rebuild.
-  private RebuildRecipeWithResult searchHermeticBuilds(
-      List<HermeticRebuildSettings> candidates, SourcePackage source, Instant toolCutoff)
+  private WheelRebuildAttempt searchHermeticBuilds(
+      List<HermeticRebuildSettings> candidates, SourcePackage source, Instant dependencyCutoff)
       throws InterruptedException {
-    List<RebuildRecipeWithResult> attempts = new ArrayList<>();
+    List<WheelRebuildAttempt> attempts = new ArrayList<>();
     for (HermeticRebuildSettings settings : candidates) {
       listener.onEvent(
           new ProgressEvent.Phase(
@@ -255,7 +253,7 @@ record RebuildRecipeFinder(
             settings.build(
                 interpreters.preferredRebuilder(),
                 source,
-                new ToolSelection.Resolved(List.of(), toolCutoff));
+                new ToolSelection.Resolved(List.of(), dependencyCutoff));
       } catch (AsamanException e) {
         if (attempts.isEmpty() || e.problem().isTransient()) {
           throw e;
@@ -265,13 +263,13 @@ record RebuildRecipeFinder(
       RebuildRecipe recipe =
           createRecipe(
               settings.parseToolchain().pythonVersion(),
-              toolCutoff,
+              dependencyCutoff,
               rebuiltWheel,
               PublisherBuildSettings.ofCanonicalBuild(settings.epoch()),
               Optional.empty(),
               Optional.of(settings));
       attempts.add(
-          new RebuildRecipeWithResult(recipe, context.comparer().compare(rebuiltWheel), List.of()));
+          new WheelRebuildAttempt(recipe, context.comparer().compare(rebuiltWheel), List.of()));
       if (attempts.getLast().comparison().similarity() == RebuildSimilarityLevel.IDENTICAL) {
         break;
       }
@@ -279,25 +277,25 @@ record RebuildRecipeFinder(
     return Collections.min(
         attempts,
         Comparator.comparing(
-            RebuildRecipeWithResult::comparison, RebuildComparisonResult.CLOSEST_FIRST));
+            WheelRebuildAttempt::comparison, RebuildComparisonResult.CLOSEST_FIRST));
   }
 
   /// Rebuilds with the publisher's Cython version, because each version generates different C code.
   /// Returns `closestRebuild` if that version was already used, or if the project cannot be built
   /// with it.
-  private RebuildRecipeWithResult rebuildWithPublisherCython(RebuildRecipeWithResult closestRebuild)
+  private WheelRebuildAttempt rebuildWithPublisherCython(WheelRebuildAttempt closestRebuild)
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();
-    Optional<List<String>> toolRequirements =
+    Optional<List<String>> buildRequirements =
         PublisherCompilerGuesser.of(context.comparer().publishedWheel())
             .pinPublisherCython(recipe.tools());
-    if (toolRequirements.isEmpty()) {
+    if (buildRequirements.isEmpty()) {
       return closestRebuild;
     }
     RecipeGuess guess =
         new RecipeGuess(
             recipe.pythonMinorVersion(),
-            new ToolSelection.Resolved(toolRequirements.get(), recipe.asOf().orElseThrow()),
+            new ToolSelection.Resolved(buildRequirements.get(), recipe.asOf().orElseThrow()),
             recipe.imitation());
     try {
       resultCollector.attemptCount++;
@@ -306,10 +304,10 @@ record RebuildRecipeFinder(
               interpreters.findRebuilder(guess.pythonVersion()).orElseThrow(),
               guess,
               recipe.compilation());
-      return new RebuildRecipeWithResult(
+      return new WheelRebuildAttempt(
           createRecipe(guess, rebuiltWheel, recipe.compilation()),
           context.comparer().compare(rebuiltWheel),
-          closestRebuild.omittedTools());
+          closestRebuild.omittedRequirements());
     } catch (AsamanException e) {
       if (e.problem().isTransient()) {
         throw e;
@@ -320,16 +318,16 @@ record RebuildRecipeFinder(
 
   /// Returns a cached rebuild of the same sdist, if it already matches the published wheel as
   /// closely as a new search could.
-  private Optional<RebuildRecipeWithResult> findReusableRebuild(List<String> pythonVersions) {
+  private Optional<WheelRebuildAttempt> findReusableRebuild(List<String> pythonVersions) {
     return releaseCache.rebuilds.stream()
         .filter(cachedRebuild ->
             cachedRebuild.recipe().sdist().sha256().equals(context.source().sdist().digest().hash())
                 && pythonVersions.contains(cachedRebuild.recipe().pythonMinorVersion()))
         .map(cachedRebuild ->
-            new RebuildRecipeWithResult(
+            new WheelRebuildAttempt(
                 cachedRebuild.recipe().withWheel(describePublishedWheel()),
                 context.comparer().compare(cachedRebuild.comparison().rebuiltWheel()),
-                cachedRebuild.omittedTools()))
+                cachedRebuild.omittedRequirements()))
         .filter(rebuild ->
             switch (rebuild.comparison().matchLevel()) {
               case MATCH -> true;
@@ -351,14 +349,14 @@ record RebuildRecipeFinder(
   /// to the published wheel, new guesses are derived from the remaining differences.
   ///
   /// @throws AsamanException the initial build failure, if no guess produces a wheel
-  private RebuildRecipeWithResult searchGuesses(
+  private WheelRebuildAttempt searchGuesses(
       RebuildRecipeGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
     SourcePackage source = context.source();
-    Optional<RebuildRecipeWithResult> bestRebuild = Optional.empty();
+    Optional<WheelRebuildAttempt> bestRebuild = Optional.empty();
     int bestAttemptNumber = 0;
     Optional<AsamanException> failure = Optional.empty();
-    Deque<RecipeGuess> pendingGuesses = new ArrayDeque<>(List.of(guesser.initialGuess()));
+    Deque<RecipeGuess> pendingGuesses = new ArrayDeque<>(List.of(guesser.createInitialGuess()));
     Optional<RecipeGuess> metadataStyleGuess =
         guesser.guessFromMetadataStyle().filter(_ -> maxAttempts > 1);
     metadataStyleGuess.ifPresent(pendingGuesses::addFirst);
@@ -386,14 +384,15 @@ record RebuildRecipeFinder(
           RebuildRecipe recipe = createRecipe(guess, comparison.rebuiltWheel(), compilerSettings);
           bestRebuild =
               Optional.of(
-                  new RebuildRecipeWithResult(recipe, comparison, guesser.findOmittedTools(guess)));
+                  new WheelRebuildAttempt(
+                      recipe, comparison, guesser.findOmittedRequirements(guess)));
           bestAttemptNumber = resultCollector.attemptCount;
           pendingGuesses.clear();
           if (!comparison.confirmsUnexplainedFiles(unexplainedPaths)) {
             pendingGuesses.addAll(guesser.guessAfterComparison(guess, comparison));
           }
-          if (isMetadataStyleGuess && !guesser.hasRightTools(comparison)) {
-            pendingGuesses.addFirst(guesser.initialGuess());
+          if (isMetadataStyleGuess && !guesser.hasRightBuildDependencies(comparison)) {
+            pendingGuesses.addFirst(guesser.createInitialGuess());
           }
         }
       } catch (AsamanException e) {
@@ -421,7 +420,7 @@ record RebuildRecipeFinder(
         interpreters.findRebuilder(guess.pythonVersion()).orElseThrow().interpreter().version();
     return createRecipe(
         pythonVersion,
-        guess.tools().cutoff(),
+        guess.buildDependencies().cutoff(),
         rebuiltWheel,
         guess.publisherSettings(),
         compilerSettings,
@@ -430,7 +429,7 @@ record RebuildRecipeFinder(
 
   private RebuildRecipe createRecipe(
       String pythonVersion,
-      Instant toolCutoff,
+      Instant dependencyCutoff,
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
       PublisherBuildSettings publisherSettings,
       Optional<RebuildCompilerSettings> compilerSettings,
@@ -443,8 +442,8 @@ record RebuildRecipeFinder(
         new RebuildRecipe.PublishedFile(
             source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
         pythonVersion,
-        Optional.of(toolCutoff),
-        rebuiltWheel.toolWheels().stream().map(RebuildRecipe.BuildTool::of).toList(),
+        Optional.of(dependencyCutoff),
+        rebuiltWheel.toolWheels().stream().map(RebuildRecipe.BuildDependencyWheel::of).toList(),
         interpreters
             .preferredRebuilder()
             .rootfs()

@@ -64,33 +64,35 @@ record RebuildRecipeGuesser(
   /// published wheel.
   record RecipeGuess(
       String pythonVersion,
-      ToolSelection.Resolved tools,
+      ToolSelection.Resolved buildDependencies,
       PublisherBuildSettings publisherSettings) {
 
     RecipeGuess withPython(String version) {
-      return new RecipeGuess(version, tools, publisherSettings);
+      return new RecipeGuess(version, buildDependencies, publisherSettings);
     }
 
-    RecipeGuess withToolRequirements(List<String> requirements) {
+    RecipeGuess withBuildRequirements(List<String> requirements) {
       return new RecipeGuess(
           pythonVersion,
-          new ToolSelection.Resolved(requirements, tools.cutoff()),
+          new ToolSelection.Resolved(requirements, buildDependencies.cutoff()),
           publisherSettings);
     }
 
-    RecipeGuess withToolCutoff(Instant cutoff) {
+    RecipeGuess withDependencyCutoff(Instant cutoff) {
       return new RecipeGuess(
-          pythonVersion, new ToolSelection.Resolved(tools.pins(), cutoff), publisherSettings);
+          pythonVersion,
+          new ToolSelection.Resolved(buildDependencies.pins(), cutoff),
+          publisherSettings);
     }
 
     RecipeGuess withSettings(PublisherBuildSettings settings) {
-      return new RecipeGuess(pythonVersion, tools, settings);
+      return new RecipeGuess(pythonVersion, buildDependencies, settings);
     }
   }
 
   /// Returns the build settings suggested by the published wheel's own metadata, timestamps and
   /// permissions.
-  RecipeGuess initialGuess() {
+  RecipeGuess createInitialGuess() {
     List<String> requirements =
         wheel
             .generator()
@@ -127,19 +129,19 @@ record RebuildRecipeGuesser(
   /// Returns a guess that uses the setuptools or `wheel` version suggested by the formatting of
   /// `METADATA`. Returns empty for native wheels, where a wrong guess would waste a compilation.
   Optional<RecipeGuess> guessFromMetadataStyle() {
-    RecipeGuess baseGuess = initialGuess();
-    List<String> requirements = baseGuess.tools().pins();
+    RecipeGuess baseGuess = createInitialGuess();
+    List<String> requirements = baseGuess.buildDependencies().pins();
     return wheel
         .metadataStyle()
         .filter(_ -> !requirements.isEmpty() && !wheel.hasMachineCode())
         .map(style ->
-            baseGuess.withToolRequirements(
-                List.of(requirements.getFirst(), style.toolRequirement)));
+            baseGuess.withBuildRequirements(
+                List.of(requirements.getFirst(), style.buildRequirement)));
   }
 
   /// Returns true if other build tool versions cannot bring the rebuild closer to the published
   /// wheel.
-  boolean hasRightTools(RebuildComparisonResult comparison) {
+  boolean hasRightBuildDependencies(RebuildComparisonResult comparison) {
     // With an old setuptools, tolerate reordered requirements. Debian's patched setuptools sorted
     // them, and that version is on no index.
     return comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) <= 0
@@ -189,16 +191,16 @@ record RebuildRecipeGuesser(
     }
     // Build tools released before this Python version may not run on it, so try newer tools.
     PythonReleaseDates.releaseDate(guess.pythonVersion())
-        .filter(guess.tools().cutoff()::isBefore)
-        .map(guess::withToolCutoff)
-        .ifPresent(newerToolsGuess -> {
-          nextGuesses.add(newerToolsGuess);
-          nextGuesses.add(newerToolsGuess.withToolRequirements(List.of()));
+        .filter(guess.buildDependencies().cutoff()::isBefore)
+        .map(guess::withDependencyCutoff)
+        .ifPresent(newerDependenciesGuess -> {
+          nextGuesses.add(newerDependenciesGuess);
+          nextGuesses.add(newerDependenciesGuess.withBuildRequirements(List.of()));
         });
     if (problem instanceof Problem.UnresolvedBuildRequirements) {
 
-      nextGuesses.add(guess.withToolCutoff(buildDate.instant().plus(Duration.ofDays(30))));
-      nextGuesses.add(guess.withToolRequirements(List.of()));
+      nextGuesses.add(guess.withDependencyCutoff(buildDate.instant().plus(Duration.ofDays(30))));
+      nextGuesses.add(guess.withBuildRequirements(List.of()));
     }
     withOtherPythonVersions(guess).limit(3).forEach(nextGuesses::add);
     if (usesSetuptools()) {
@@ -206,16 +208,16 @@ record RebuildRecipeGuesser(
     }
     buildDate.lookbackDays().stream()
         .skip(2)
-        .map(days -> withOlderTools(guess, days))
+        .map(days -> withOlderDependencies(guess, days))
         .forEach(nextGuesses::add);
     return nextGuesses;
   }
 
   /// Returns the build tool requirements that the published wheel's metadata implies, but that
   /// `guess` omits.
-  List<String> findOmittedTools(RecipeGuess guess) {
-    Set<ProjectName> pinnedProjects = parseProjectNames(guess.tools().pins());
-    return initialGuess().tools().pins().stream()
+  List<String> findOmittedRequirements(RecipeGuess guess) {
+    Set<ProjectName> pinnedProjects = parseProjectNames(guess.buildDependencies().pins());
+    return createInitialGuess().buildDependencies().pins().stream()
         .filter(requirement -> !pinnedProjects.contains(Requirement.parse(requirement).name()))
         .toList();
   }
@@ -235,16 +237,16 @@ record RebuildRecipeGuesser(
   /// Returns `guess` with setuptools pinned to the version that was newest `days` days before the
   /// guess's cutoff date.
   private RecipeGuess withOlderSetuptools(RecipeGuess guess, int days) {
-    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
     newestSetuptoolsAt
-        .apply(guess.tools().cutoff().minus(Duration.ofDays(days)))
+        .apply(guess.buildDependencies().cutoff().minus(Duration.ofDays(days)))
         .ifPresent(version -> requirements.add("setuptools==" + version));
-    return guess.withToolRequirements(requirements);
+    return guess.withBuildRequirements(requirements);
   }
 
-  private RecipeGuess withOlderTools(RecipeGuess guess, int days) {
-    return guess.withToolCutoff(buildDate.instant().minus(Duration.ofDays(days)));
+  private RecipeGuess withOlderDependencies(RecipeGuess guess, int days) {
+    return guess.withDependencyCutoff(buildDate.instant().minus(Duration.ofDays(days)));
   }
 
   /// Returns the build settings to try next, based on how the wheel built with `guess` differs from
@@ -297,7 +299,7 @@ record RebuildRecipeGuesser(
           .forEach(settings -> nextGuesses.add(guess.withSettings(settings)));
     }
     List<VerificationFinding> installedFileFindings =
-        RebuildComparisonResult.findingsForRanking(comparison.findings()).stream()
+        RebuildComparisonResult.selectFindingsForRanking(comparison.findings()).stream()
             .filter(VerificationFinding::isFileOutsideDistInfo)
             .toList();
     if (publisherSettings.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
@@ -311,15 +313,15 @@ record RebuildRecipeGuesser(
           hasChangedFile ? 0 : nextGuesses.size(),
           guess.withSettings(publisherSettings.withEpochOneSecondLater()));
     }
-    if (hasRightTools(comparison) || comparison.differsOnlyByExtraFiles()) {
+    if (hasRightBuildDependencies(comparison) || comparison.differsOnlyByExtraFiles()) {
       return nextGuesses;
     }
-    List<String> requirements = guess.tools().pins();
+    List<String> requirements = guess.buildDependencies().pins();
     if (wheel.generator().filter(BuildBackendNameAndVersion::usesInstalledWheelPackage).isPresent()
         && requirements.stream().anyMatch(requirement -> requirement.startsWith("setuptools=="))) {
       OLD_WHEEL_PACKAGE_REQUIREMENTS.forEach(wheelRequirement ->
           nextGuesses.add(
-              guess.withToolRequirements(List.of(requirements.getFirst(), wheelRequirement))));
+              guess.withBuildRequirements(List.of(requirements.getFirst(), wheelRequirement))));
     }
     boolean isSetuptoolsVersionUnknown =
         requirements.isEmpty() || requirements.getFirst().startsWith("wheel==");
@@ -330,7 +332,7 @@ record RebuildRecipeGuesser(
               nextGuesses.add(
                   isSetuptoolsVersionUnknown
                       ? withOlderSetuptools(guess, days)
-                      : withOlderTools(guess, days)));
+                      : withOlderDependencies(guess, days)));
     }
     if (publisherSettings.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
       nextGuesses.add(guess.withSettings(publisherSettings.withBdistWheel(List.of())));
@@ -342,7 +344,7 @@ record RebuildRecipeGuesser(
   /// Returns `guess` with the given environment variables set, to make the project build its
   /// optional extension modules.
   private RecipeGuess withExtensionFlags(RecipeGuess guess, List<String> flags) {
-    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.addAll(PackagePins.impliedBuildTools(flags, source.name()));
     PublisherBuildSettings extensionSettings =
         guess.publisherSettings().withExtensions(true, flags);
@@ -351,7 +353,7 @@ record RebuildRecipeGuesser(
     boolean needsBdistWheel =
         usesSetuptools() && flags.stream().anyMatch(flag -> flag.contains("MYPYC"));
     return guess
-        .withToolRequirements(requirements)
+        .withBuildRequirements(requirements)
         .withSettings(
             needsBdistWheel
                 ? extensionSettings.withBdistWheel(extensionSettings.options())
@@ -361,13 +363,13 @@ record RebuildRecipeGuesser(
   /// Returns `guess` changed to compile with setuptools and mypyc, or empty if the wheel has no
   /// mypyc modules. Some projects enable mypyc only in their release workflow.
   private Optional<RecipeGuess> withMypyc(RecipeGuess guess) {
-    List<String> requirements = new ArrayList<>(guess.tools().pins());
+    List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.addAll(List.of("setuptools", "mypy"));
     return Optional.of(mypycSources.get())
         .filter(modules -> !modules.isEmpty())
         .map(modules ->
             guess
-                .withToolRequirements(requirements)
+                .withBuildRequirements(requirements)
                 .withSettings(guess.publisherSettings().withMypyc(modules)));
   }
 

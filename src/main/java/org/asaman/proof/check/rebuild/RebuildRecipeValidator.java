@@ -54,7 +54,7 @@ record RebuildRecipeValidator(
               lockedSettings.get().parseToolchain(), lockedSettings.get().epoch())
           .checkUntrustedTools(
               source.with(new PackagePins(List.of(), lockedSettings.get().switches())),
-              recipe.toExactToolSelection(request.file()),
+              recipe.pinBuildDependenciesByHash(request.file()),
               Set.of(),
               BuildVariant.NONE);
       return;
@@ -84,10 +84,10 @@ record RebuildRecipeValidator(
                 + unneededPackages.getFirst().displayName());
       }
     }
-    publisherSettings.validateBuildTools(
+    publisherSettings.validateBuildDependencies(
         recipe.toolchain().map(rebuilder::withToolchain).orElse(rebuilder),
         source,
         sdistListing,
-        recipe.toExactToolSelection(request.file()));
+        recipe.pinBuildDependenciesByHash(request.file()));
   }
 }

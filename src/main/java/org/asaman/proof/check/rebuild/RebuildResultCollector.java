@@ -16,7 +16,7 @@ import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
@@ -105,7 +105,7 @@ final class RebuildResultCollector {
     }
     remarks.addAll(lines);
     return createResult(
-        WheelToSdistStageResult.ofFailure(
+        WheelToSdistComparisonResult.ofFailure(
             differs ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
             message,
             List.of(cause),
@@ -114,7 +114,7 @@ final class RebuildResultCollector {
   }
 
   WheelVerificationResult createResult(
-      WheelToSdistStageResult outcome, Optional<RebuildRecipeWithResult> closestRebuild) {
+      WheelToSdistComparisonResult outcome, Optional<WheelRebuildAttempt> closestRebuild) {
     closestRebuild.ifPresent(
         rebuild -> fetcher.store().indexBySha256(rebuild.comparison().rebuiltWheel().digest()));
     DistributionFileId fileId =
@@ -143,7 +143,7 @@ final class RebuildResultCollector {
                     .flatMap(wheel -> wheel.properties().generator())
                     .map(Object::toString)
                     .orElse(""),
-                closestRebuild.map(RebuildRecipeWithResult::recipe),
+                closestRebuild.map(WheelRebuildAttempt::recipe),
                 closestRebuild.map(
                     rebuild -> RebuiltWheelInfo.of(rebuild.comparison().rebuiltWheel())),
                 suggestedImage,

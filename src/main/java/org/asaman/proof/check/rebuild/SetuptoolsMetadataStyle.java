@@ -22,10 +22,10 @@ enum SetuptoolsMetadataStyle {
   COMPACT("wheel==0.44.0");
 
   /// The build requirement that reproduces this `METADATA` style, such as `setuptools<57`.
-  final String toolRequirement;
+  final String buildRequirement;
 
-  SetuptoolsMetadataStyle(String toolRequirement) {
-    this.toolRequirement = toolRequirement;
+  SetuptoolsMetadataStyle(String buildRequirement) {
+    this.buildRequirement = buildRequirement;
   }
 
   /// Detects the formatting style of a `METADATA` file. Returns empty if the formatting suggests no

@@ -79,7 +79,7 @@ record WheelArchiveProperties(
       return new WheelArchiveProperties(
           generator,
           generator.flatMap(
-              tool -> SetuptoolsMetadataStyle.detect(tool, metadata, sha256ByPath.keySet())),
+              backend -> SetuptoolsMetadataStyle.detect(backend, metadata, sha256ByPath.keySet())),
           members.stream()
               .map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC))
               .collect(Collectors.toCollection(TreeSet::new)),

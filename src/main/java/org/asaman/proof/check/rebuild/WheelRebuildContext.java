@@ -14,7 +14,7 @@ record WheelRebuildContext(
     PublishedDistributionFetcher.WheelAndSdist publishedFiles,
     SourcePackage source,
     SdistFileListing sdistListing,
-    RustCrateCutoffDateSelector crateCutoffs,
+    RustDependencyVersionPolicy crateCutoffs,
     PublishedToRebuiltWheelComparer comparer) {
 
   PublishedWheelRebuilder.RebuiltWheel build(
@@ -28,7 +28,7 @@ record WheelRebuildContext(
             rebuilder,
             source,
             sdistListing,
-            guess.tools(),
+            guess.buildDependencies(),
             crateCutoffs.uploadTime(),
             compilerSettings);
   }
@@ -41,6 +41,9 @@ record WheelRebuildContext(
     return request
         .recipe()
         .build(
-            rebuilder, source, sdistListing, request.recipe().toExactToolSelection(request.file()));
+            rebuilder,
+            source,
+            sdistListing,
+            request.recipe().pinBuildDependenciesByHash(request.file()));
   }
 }

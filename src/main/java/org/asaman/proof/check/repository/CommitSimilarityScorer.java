@@ -52,7 +52,7 @@ final class CommitSimilarityScorer {
 
   private final CachedGitClone gitClone;
   private final Map<String, List<String>> blobIdsByPath = new HashMap<>();
-  private final CommitProjectFolderFinder projectFinder;
+  private final GitProjectDirectoryFinder projectFinder;
   private final FileTree releaseFiles;
   private final ReleaseDirectory releaseRoot = new ReleaseDirectory();
   private int fileCount;
@@ -68,7 +68,7 @@ final class CommitSimilarityScorer {
       String sampleObjectId) {
     this.gitClone = gitClone;
     this.releaseFiles = releaseFiles.files();
-    this.projectFinder = new CommitProjectFolderFinder(release, releaseFiles);
+    this.projectFinder = new GitProjectDirectoryFinder(release, releaseFiles);
     releaseFiles
         .blobIds(sampleObjectId)
         .forEach((path, blobId) ->
@@ -131,7 +131,7 @@ final class CommitSimilarityScorer {
   /// Returns true if the commit may contain the project: it declares the project's name, has one of
   /// the release's `.py` paths, or has a `setup.py` (which could compute any name). Generic files
   /// such as a README do not count.
-  boolean hasProject(GitCommit commit) {
+  boolean mayContainProject(GitCommit commit) {
     GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
     String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
     List<String> paths = new ArrayList<>();

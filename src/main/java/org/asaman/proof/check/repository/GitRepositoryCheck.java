@@ -198,7 +198,7 @@ public final class GitRepositoryCheck {
     if (claims.size() == 1 || firstResult.result().isVerified()) {
       return firstResult.result();
     }
-    if (!firstResult.lacksProject() || hasObstacle(firstResult.result(), ProblemReason.TAG_MOVED)) {
+    if (!firstResult.lacksProject() || hasProblem(firstResult.result(), ProblemReason.TAG_MOVED)) {
       return firstResult
           .result()
           .withAddedRemark(
@@ -228,13 +228,13 @@ public final class GitRepositoryCheck {
         : GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.NO_REPOSITORY, "");
   }
 
-  private static boolean hasObstacle(GitRepositoryCheckResult result, ProblemReason reason) {
-    return result.problems().stream().anyMatch(obstacle -> obstacle.reason() == reason);
+  private static boolean hasProblem(GitRepositoryCheckResult result, ProblemReason reason) {
+    return result.problems().stream().anyMatch(problem -> problem.reason() == reason);
   }
 
   private ClaimCheckResult checkRepository(ClaimedGitRepository claim, CheckRequest request)
       throws InterruptedException {
-    List<RepositoryProblem> obstacles = new ArrayList<>();
+    List<RepositoryProblem> problems = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.claimedBy());
     Optional<ComparedCommit> bestMatch = Optional.empty();
@@ -245,7 +245,7 @@ public final class GitRepositoryCheck {
       Optional<CandidateCommit> taggedCommit = commitFinder.findTaggedCommit();
       new MovedGitTagDetector(cloneCache.store(), claim.remote(), request.release())
           .check(refs, taggedCommit)
-          .ifPresent(obstacles::add);
+          .ifPresent(problems::add);
       // The attested commit may not match: a CI workflow can build a different commit from the one
       // that triggered it.
       Optional<ComparedCommit> attestedMatch =
@@ -265,7 +265,7 @@ public final class GitRepositoryCheck {
       if (!matchesRelease && !lacksProject && taggedCommit.isEmpty() && attestedMatch.isPresent()) {
         bestMatch = attestedMatch;
       } else {
-        findCommitObstacle(bestMatch).ifPresent(obstacles::add);
+        findCommitProblem(bestMatch).ifPresent(problems::add);
       }
       if (bestMatch.isPresent()) {
         CandidateCommit chosenCommit = bestMatch.get().candidate();
@@ -278,7 +278,7 @@ public final class GitRepositoryCheck {
                 chosenCommit.branch().map(GitRefs.Ref::name),
                 commitFinder.findProjectDirectory(chosenCommit));
         notes.addAll(describeChosenCommit(claim, source, bestMatch.get(), taggedCommit));
-        obstacles.addAll(0, bestMatch.get().fileComparison().obstacles());
+        problems.addAll(0, bestMatch.get().fileComparison().obstacles());
         notes.addAll(bestMatch.get().fileComparison().notes());
       }
       if (claim.claimedBy() == RepositoryUrlSource.ATTESTATION
@@ -289,14 +289,14 @@ public final class GitRepositoryCheck {
                 .or(() -> refs.branches().stream().findFirst());
         new RepositoryUrlChangeDetector(index, cloneCache)
             .check(request.release(), request.uploadTime(), claim.remote(), branch, notes::add)
-            .ifPresent(obstacles::addFirst);
+            .ifPresent(problems::addFirst);
       }
     } catch (AsamanException e) {
-      obstacles.add(
+      problems.add(
           new RepositoryProblem(
               classifyProblem(claim.remote(), e.problem()), ProblemFormatter.oneLine(e.problem())));
     }
-    return new ClaimCheckResult(createResult(source, bestMatch, obstacles, notes), lacksProject);
+    return new ClaimCheckResult(createResult(source, bestMatch, problems, notes), lacksProject);
   }
 
   private static ReleaseCommitFinder createCommitFinder(
@@ -363,13 +363,13 @@ public final class GitRepositoryCheck {
   private static GitRepositoryCheckResult createResult(
       SourceRevision source,
       Optional<ComparedCommit> bestMatch,
-      List<RepositoryProblem> obstacles,
+      List<RepositoryProblem> problems,
       List<String> notes) {
     Optional<ReleaseToCommitComparer.ComparisonResult> fileComparison =
         bestMatch.map(ComparedCommit::fileComparison);
     return new GitRepositoryCheckResult(
         Optional.of(source),
-        List.copyOf(obstacles),
+        List.copyOf(problems),
         fileComparison.stream()
             .flatMap(comparison ->
                 Stream.concat(
@@ -429,8 +429,7 @@ public final class GitRepositoryCheck {
                     commitFinder.findProjectDirectory(candidate))));
   }
 
-  private static Optional<RepositoryProblem> findCommitObstacle(
-      Optional<ComparedCommit> bestMatch) {
+  private static Optional<RepositoryProblem> findCommitProblem(Optional<ComparedCommit> bestMatch) {
     if (bestMatch.isEmpty()) {
       return Optional.of(
           new RepositoryProblem(

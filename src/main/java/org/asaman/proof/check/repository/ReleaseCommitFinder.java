@@ -142,7 +142,7 @@ record ReleaseCommitFinder(
             candidates.stream().map(CandidateCommit::commit),
             refs.mainBranches().stream()
                 .flatMap(branch -> gitClone.findCommit(branch.commit()).stream()))
-        .noneMatch(scorer::hasProject);
+        .noneMatch(scorer::mayContainProject);
   }
 
   /// Returns true if the candidate's tag clearly belongs to this project, rather than to another

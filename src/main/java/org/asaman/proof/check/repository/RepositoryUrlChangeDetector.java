@@ -60,7 +60,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       Consumer<String> notes) {
     Set<String> equivalentUrls = new HashSet<>(Set.of(claimedRemote.canonicalUrl()));
     List<DistributionFile> referenceFiles = selectReferenceReleases(release, uploadTime);
-    Optional<RepositoryProblem> unconfirmedObstacle = Optional.empty();
+    Optional<RepositoryProblem> unconfirmedProblem = Optional.empty();
     for (DistributionFile file : referenceFiles) {
       PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
@@ -82,7 +82,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                   ProblemReason.OTHER_REPOSITORY,
                   version + " names " + GitRemote.withoutCredentials(otherSourceUrl.get())));
         }
-        unconfirmedObstacle =
+        unconfirmedProblem =
             Optional.of(
                 new RepositoryProblem(
                     ProblemReason.NEW_REPOSITORY,
@@ -118,7 +118,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     if (referenceFiles.isEmpty()) {
       notes.accept("no earlier release confirms the repository");
     }
-    return unconfirmedObstacle;
+    return unconfirmedProblem;
   }
 
   /// Returns true if the branch points to the same commit in both remotes. Allows for commits

@@ -40,10 +40,10 @@ public final class NeverLoadedFileDetector {
           && !trees.project().buildScripts().mayReferTo(path)
           && trees.project().pyproject().tableAt("project").isString("readme");
     }
-    String metadataFileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    String metadataFileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
     if (trees.comparisonKind != FileTreeComparisonKind.SOURCE && !metadataFileName.isEmpty()) {
       // Exclude `.dist-info/scripts/`, because pkg_resources can run the files there.
-      return !DistInfoAndEggInfoFileRules.isReadByInstallers(metadataFileName)
+      return !AllowGeneratedMetadataRules.isReadByInstallers(metadataFileName)
           && !FileNameNormalizer.fold(metadataFileName).startsWith("scripts/")
           && isNonExecutableText(trees, path);
     }
@@ -96,9 +96,9 @@ public final class NeverLoadedFileDetector {
       PredictedWheelContents predictedContents = trees.project().predictedContents();
       return predictedContents.isSourcePathInPackage(path)
           && (path.endsWith(".pyi")
-              ? !predictedContents.compileTargets().usesMypyc()
+              ? !predictedContents.nativeBinaries().usesMypyc()
               : !predictedContents.isIncomplete()
-                  && !predictedContents.compileTargets().hasAnyTarget());
+                  && !predictedContents.nativeBinaries().mayHaveBinaries());
     }
     String topLevelName = ArchiveMemberPaths.topLevelName(path).replaceFirst("-stubs$", "");
     return trees.isInProjectPackage(path)

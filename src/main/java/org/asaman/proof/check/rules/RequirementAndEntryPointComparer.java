@@ -54,7 +54,7 @@ final class RequirementAndEntryPointComparer {
   /// installers may parse the file differently.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
     Optional<byte[]> content =
-        DistInfoAndEggInfoFileRules.metadataFileName(trees, path).isEmpty()
+        AllowGeneratedMetadataRules.toMetadataFileName(trees, path).isEmpty()
             ? Optional.empty()
             : trees.published.readMetadataFile(path);
     return content
@@ -86,7 +86,7 @@ final class RequirementAndEntryPointComparer {
   /// project name or version.
   static Optional<MetadataMismatch> compareRequirements(
       PublishedAndExpectedFileTrees trees, String path) {
-    String fileName = DistInfoAndEggInfoFileRules.metadataFileName(trees, path);
+    String fileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
     if (!trees.published.hasFile(path)
         || !fileName.matches(
             trees.comparisonKind == FileTreeComparisonKind.SOURCE
@@ -181,7 +181,7 @@ final class RequirementAndEntryPointComparer {
             .filter(extra -> !interpretation.extras().contains(extra))
             .filter(
                 parseRequirements(interpretation).stream()
-                        .flatMap(DeclaredRequirement::extras)
+                        .flatMap(DeclaredRequirement::findExtraNames)
                         .collect(Collectors.toSet())
                     ::contains)
             .map("Provides-Extra "::concat);
@@ -256,7 +256,7 @@ final class RequirementAndEntryPointComparer {
   /// `entry_points.txt`.
   static Optional<MetadataMismatch> compareEntryPoints(
       PublishedAndExpectedFileTrees trees, String path) {
-    if (!DistInfoAndEggInfoFileRules.metadataFileName(trees, path).equals("entry_points.txt")) {
+    if (!AllowGeneratedMetadataRules.toMetadataFileName(trees, path).equals("entry_points.txt")) {
       return Optional.empty();
     }
     Function<FileTree, Optional<List<String>>> readEntryPoints =

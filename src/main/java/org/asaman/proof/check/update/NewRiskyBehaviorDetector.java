@@ -38,7 +38,7 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
       Release previousRelease,
       Supplier<List<WheelToVerify.Published>> previousWheels) {
     List<VerificationFinding> findings = new ArrayList<>();
-    BiConsumer<String, RiskyWheelBehaviors.Ability> addFinding =
+    BiConsumer<String, RiskyWheelCapabilities.Ability> addFinding =
         (member, capability) ->
             findings.add(
                 VerificationFinding.of(FindingType.NEW_IN_UPDATE, member)
@@ -53,7 +53,7 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
                             Digest.ofUtf8(wheel.release() + "\n" + capability).hash(),
                             "")));
     Consumer<String> addReleaseFinding =
-        description -> addFinding.accept("", new RiskyWheelBehaviors.Ability(description, ""));
+        description -> addFinding.accept("", new RiskyWheelCapabilities.Ability(description, ""));
     try {
       List<WheelToVerify.Published> closestWheels =
           previousWheels.get().stream()
@@ -99,11 +99,11 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
     return wheel.name().isForAnyPlatform();
   }
 
-  private RiskyWheelBehaviors scanBehaviors(WheelToVerify.Published wheel) {
+  private RiskyWheelCapabilities scanBehaviors(WheelToVerify.Published wheel) {
     try (WheelFileTree files =
         new WheelFileTree(
             wheel.filename(), fetcher.store().verifiedPath(fetcher.download(wheel)))) {
-      return RiskyWheelBehaviors.of(wheel.name(), files);
+      return RiskyWheelCapabilities.of(wheel.name(), files);
     }
   }
 

@@ -106,7 +106,7 @@ record EntryPointScript(String name, String module, String function) {
 
   /// Returns the possible paths of this script's `.exe` and `.cmd` launchers on Windows, and
   /// nothing on other systems. asaman does not check their content.
-  Stream<String> windowsLauncherPaths() {
+  Stream<String> listWindowsLauncherPaths() {
     return Stream.of(
             path() + ".exe", path() + ".cmd", path().replaceFirst("\\.py\\w?$", "") + ".exe")
         .filter(_ -> OperatingSystem.isWindows());

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.DeclaredMachineCodeRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
@@ -85,7 +85,7 @@ final class FirstPartyInstalledFileCheck {
             : "data/" + path);
   }
 
-  List<EntryPointScript> entryPointScripts() {
+  List<EntryPointScript> listEntryPointScripts() {
     return EntryPointScript.fromEntryPoints(
         readEntryPoints().orElse(List.of()).stream().filter(project::declaresEntryPoint),
         environment.pythonVersion());
@@ -109,7 +109,7 @@ final class FirstPartyInstalledFileCheck {
         path.startsWith(distInfo.distInfoPath()) || toWheelPath(path).equals(".gitignore");
     if (isMetadata
         ? FileExecutionRisk.of(toWheelPath(path)) == FileExecutionRisk.DATA
-        : isCopyOfProjectFile(path) || findExplainingRule(path).isPresent()) {
+        : isCopyOfProjectFile(path) || classifyBuildOutput(path).isPresent()) {
       return Optional.empty();
     }
     Optional<PthFile> pthFile = PthFile.read(environment, path);
@@ -124,8 +124,8 @@ final class FirstPartyInstalledFileCheck {
   /// Returns true if the file is a native binary that the project's build configuration declares.
   /// Only a rebuild could verify the binary's content.
   boolean isDeclaredMachineCode(String path) {
-    return DeclaredMachineCodeRule.isMachineCode(files, path)
-        && findExplainingRule(path).equals(Optional.of(FindingType.BUILT_CODE));
+    return AllowDeclaredNativeBinaryRule.isMachineCode(files, path)
+        && classifyBuildOutput(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
   /// Returns a finding if a file has a disallowed entry or could not be parsed.
@@ -173,11 +173,11 @@ final class FirstPartyInstalledFileCheck {
   /// Returns the rule that recognises a file as normal build output, such as a generated version
   /// module. Scripts never qualify, because a shebang means something different in a wheel than
   /// after installation.
-  private Optional<FindingType> findExplainingRule(String path) {
+  private Optional<FindingType> classifyBuildOutput(String path) {
     return HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, toWheelPath(path))
         .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
-        .filter(
-            rule -> rule == FindingType.BUILT_CODE || path.startsWith(distInfo.sitePackagesPath()));
+        .filter(findingType ->
+            findingType == FindingType.BUILT_CODE || path.startsWith(distInfo.sitePackagesPath()));
   }
 
   private boolean pointsIntoProject(String line) {

@@ -65,7 +65,7 @@ public record InstalledFirstPartyProject(
             project.analyzedProject.declaresReleaseName()
                 || (project.hasDynamicName()
                     && lock.get()
-                        .map(lockedPackages -> lockedPackages.lockedVersions(name).isEmpty())
+                        .map(lockedPackages -> lockedPackages.findLockedVersions(name).isEmpty())
                         .orElse(true)));
   }
 

@@ -33,7 +33,7 @@ public final class InstalledWheelComparer {
       VirtualEnvironment environment, Release release, WheelFileHashes wheel) {
     InstalledDistInfo distInfo = environment.distInfo(release);
     this.environment = environment;
-    this.entryPointScripts = wheel.entryPointScripts(environment);
+    this.entryPointScripts = wheel.listEntryPointScripts(environment);
     Map<String, String> differingPathsByMember = new TreeMap<>();
     wheel
         .sha256ByPath()
@@ -60,7 +60,7 @@ public final class InstalledWheelComparer {
             wheel.sha256ByPath().keySet().stream()
                 .flatMap(
                     member -> resolveInstallPath(member, environment.sitePackagesPath()).stream()),
-            wheel.entryPointScripts(environment).stream().map(EntryPointScript::path))
+            wheel.listEntryPointScripts(environment).stream().map(EntryPointScript::path))
         .map(environment::relativizeToSitePackages)
         .toList();
   }

@@ -74,7 +74,7 @@ public record ProjectLockedPackages(
   /// Returns true if the lock files allow the release. If one requirement pins the package, a
   /// looser requirement elsewhere does not allow other versions.
   public boolean allowsRelease(Release release) {
-    boolean isPinned = !lockedVersions(release.name()).isEmpty();
+    boolean isPinned = !findLockedVersions(release.name()).isEmpty();
     return (!isPinned && projectName.equals(Optional.of(release.name())))
         || findRequirements(release.name())
             .anyMatch(line ->
@@ -106,7 +106,7 @@ public record ProjectLockedPackages(
                 });
   }
 
-  public List<Version> lockedVersions(ProjectName name) {
+  public List<Version> findLockedVersions(ProjectName name) {
     return findRequirements(name)
         .flatMap(line -> DependencyToVerify.of(line).stream())
         .map(lockedRequirement -> lockedRequirement.release().version())

@@ -41,7 +41,7 @@ record PthFile(Path sitePackages, List<String> lines) {
   }
 
   /// Returns the directories and archives that this file adds to `sys.path`.
-  Stream<Path> sysPathEntries() {
+  Stream<Path> listSysPathEntries() {
     return lines.stream()
         .filter(line -> !line.startsWith("import "))
         .flatMap(line -> parsePath(line).stream())

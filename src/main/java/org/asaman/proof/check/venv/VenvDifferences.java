@@ -69,10 +69,11 @@ public record VenvDifferences(
             new VenvFileVerifier.ExpectedPackages(wheelComparers, Optional.of(wheelhouse), true),
             baseInterpreter,
             python);
-    List<VerificationFinding> strayFiles = new ArrayList<>(verifier.findings(Optional.empty()));
+    List<VerificationFinding> strayFiles = new ArrayList<>(verifier.listFindings(Optional.empty()));
     Map<Release, List<VerificationFinding>> findingsByRelease = new TreeMap<>();
     for (Release release : environment.releases()) {
-      List<VerificationFinding> findings = new ArrayList<>(verifier.findings(Optional.of(release)));
+      List<VerificationFinding> findings =
+          new ArrayList<>(verifier.listFindings(Optional.of(release)));
       if (!strayFiles.isEmpty() && wheelComparers.containsKey(release)) {
         // Attribute stray files in this release's RECORD to the release: a different wheel with
         // more files may be installed.

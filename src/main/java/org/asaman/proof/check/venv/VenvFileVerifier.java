@@ -17,8 +17,8 @@ import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.VerificationCoverage;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 
 /// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
 /// project or Python itself. Any other file is reported as a finding or listed as unchecked.
@@ -35,7 +35,7 @@ public final class VenvFileVerifier {
   private final List<FileFinding> fileFindings = new ArrayList<>();
   private final Map<String, Release> ownersByPath = new HashMap<>();
   private final Set<String> uncomparedPaths = new HashSet<>();
-  private final Set<VerificationCoverage.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
+  private final Set<VerificationScope.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
   /// The installed scripts that match at least one package. One match is enough, because packages
   /// with the same script name overwrite each other's script.
@@ -69,7 +69,7 @@ public final class VenvFileVerifier {
     importPath
         .listExternalEntries()
         .forEach(
-            entry -> markUnchecked(VerificationCoverage.SkipReason.OUTSIDE_PATH, entry.toString()));
+            entry -> markUnchecked(VerificationScope.SkipReason.OUTSIDE_PATH, entry.toString()));
     for (InstalledDistInfo distInfo : environment.packages()) {
       distInfo.listInstallerMetadata().forEach(path -> ownersByPath.put(path, distInfo.release()));
     }
@@ -86,7 +86,7 @@ public final class VenvFileVerifier {
                     listClaimedFiles(distInfo).stream()
                         .filter(path -> !overridesPythonPathConfig(path))
                         .forEach(uncomparedPaths::add)
-                : this::addPackageWithoutWheel);
+                : this::skipPackageWithoutWheel);
     fileFindings.removeIf(fileFinding -> intactScripts.contains(fileFinding.path()));
     files.paths().forEach(this::checkForStrayFile);
     checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
@@ -94,7 +94,7 @@ public final class VenvFileVerifier {
 
   /// Returns the findings for a package. If `owner` is empty, returns the findings for files that
   /// belong to no package.
-  public List<VerificationFinding> findings(Optional<Release> owner) {
+  public List<VerificationFinding> listFindings(Optional<Release> owner) {
     return fileFindings.stream()
         .filter(fileFinding -> fileFinding.owner().equals(owner))
         .map(FileFinding::finding)
@@ -102,7 +102,7 @@ public final class VenvFileVerifier {
         .toList();
   }
 
-  public List<VerificationCoverage.SkippedItem> uncheckedFiles() {
+  public List<VerificationScope.SkippedItem> uncheckedFiles() {
     return List.copyOf(uncheckedFiles);
   }
 
@@ -117,20 +117,20 @@ public final class VenvFileVerifier {
   private void checkEntryPointScripts(Release release, List<EntryPointScript> scripts) {
     for (EntryPointScript script : scripts) {
       recordOwnedFile(release, script.path(), script.check(environment));
-      for (String path : script.windowsLauncherPaths().filter(files::isRegularFile).toList()) {
+      for (String path : script.listWindowsLauncherPaths().filter(files::isRegularFile).toList()) {
         ownersByPath.put(path, release);
-        markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
+        markUnchecked(VerificationScope.SkipReason.WINDOWS_LAUNCHER, path);
       }
     }
   }
 
   private void checkFirstPartyProject(
       InstalledDistInfo distInfo, FirstPartyInstalledFileCheck projectCheck) {
-    checkEntryPointScripts(distInfo.release(), projectCheck.entryPointScripts());
+    checkEntryPointScripts(distInfo.release(), projectCheck.listEntryPointScripts());
     for (String path : listClaimedFiles(distInfo)) {
       recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
       if (projectCheck.isDeclaredMachineCode(path)) {
-        markUnchecked(VerificationCoverage.SkipReason.OWN_MACHINE_CODE, path);
+        markUnchecked(VerificationScope.SkipReason.OWN_MACHINE_CODE, path);
       }
     }
   }
@@ -138,7 +138,7 @@ public final class VenvFileVerifier {
   /// Skips the files of a package that has no wheel to compare with, because the package is
   /// reported as a whole. Files that run at Python startup are skipped only if the package was
   /// installed from a direct URL.
-  private void addPackageWithoutWheel(InstalledDistInfo distInfo) {
+  private void skipPackageWithoutWheel(InstalledDistInfo distInfo) {
     for (String path : listClaimedFiles(distInfo)) {
       boolean belongsToPackage =
           path.startsWith(distInfo.sitePackagesPath())
@@ -229,23 +229,23 @@ public final class VenvFileVerifier {
   /// is unknown, the separate check of `pyvenv.cfg` fails instead.
   private void checkPythonExecutable(String path) {
     if (OperatingSystem.isWindows()) {
-      markUnchecked(VerificationCoverage.SkipReason.WINDOWS_LAUNCHER, path);
+      markUnchecked(VerificationScope.SkipReason.WINDOWS_LAUNCHER, path);
     } else if (baseInterpreter.interpreter().isPresent() && !baseInterpreter.providesFile(path)) {
       reportStrayFile(FindingType.INSTALLED_PYTHON, path);
     }
   }
 
-  private Optional<VerificationCoverage.SkipReason> findSkipReason(String path) {
+  private Optional<VerificationScope.SkipReason> findSkipReason(String path) {
     if (boilerplateDetector.isActivationScript(path)) {
-      return Optional.of(VerificationCoverage.SkipReason.ACTIVATION_SCRIPT);
+      return Optional.of(VerificationScope.SkipReason.ACTIVATION_SCRIPT);
     }
     if (bytecodeComparer.isPytestBytecode(path)) {
-      return Optional.of(VerificationCoverage.SkipReason.PYTEST_BYTECODE);
+      return Optional.of(VerificationScope.SkipReason.PYTEST_BYTECODE);
     }
     if (boilerplateDetector.isFileManagerMetadata(path)) {
-      return Optional.of(VerificationCoverage.SkipReason.FILE_MANAGER);
+      return Optional.of(VerificationScope.SkipReason.FILE_MANAGER);
     }
-    return Optional.of(VerificationCoverage.SkipReason.NOT_IMPORTED)
+    return Optional.of(VerificationScope.SkipReason.NOT_IMPORTED)
         .filter(_ -> !importPath.includes(path));
   }
 
@@ -275,12 +275,12 @@ public final class VenvFileVerifier {
     }
   }
 
-  private void reportStrayFile(FindingType rule, String path) {
+  private void reportStrayFile(FindingType findingType, String path) {
     fileFindings.add(
-        new FileFinding(Optional.empty(), path, environment.createFinding(rule, path)));
+        new FileFinding(Optional.empty(), path, environment.createFinding(findingType, path)));
   }
 
-  private void markUnchecked(VerificationCoverage.SkipReason reason, String path) {
-    uncheckedFiles.add(new VerificationCoverage.SkippedItem(reason, path));
+  private void markUnchecked(VerificationScope.SkipReason reason, String path) {
+    uncheckedFiles.add(new VerificationScope.SkippedItem(reason, path));
   }
 }

@@ -36,7 +36,7 @@ final class VenvImportPath {
     this.pthEntries =
         wheelFiles.stream()
             .flatMap(path -> PthFile.read(environment, path).stream())
-            .flatMap(PthFile::sysPathEntries)
+            .flatMap(PthFile::listSysPathEntries)
             .distinct()
             .sorted()
             .toList();

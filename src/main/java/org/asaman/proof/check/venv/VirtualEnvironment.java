@@ -215,13 +215,13 @@ public final class VirtualEnvironment {
         : sitePackagesPath.replaceAll("[^/]+", "..") + path;
   }
 
-  VerificationFinding createFinding(FindingType rule, String path) {
-    return VerificationFinding.of(rule, relativizeToSitePackages(path));
+  VerificationFinding createFinding(FindingType findingType, String path) {
+    return VerificationFinding.of(findingType, relativizeToSitePackages(path));
   }
 
   /// Creates a finding for a file, quoting the offending line if one is given.
-  VerificationFinding createFinding(FindingType rule, String path, Optional<String> line) {
-    return createFinding(rule, path)
+  VerificationFinding createFinding(FindingType findingType, String path, Optional<String> line) {
+    return createFinding(findingType, path)
         .withHeadlineDetail(
             line.map(text ->
                 new FindingHeadlineDetail.AddedLine(

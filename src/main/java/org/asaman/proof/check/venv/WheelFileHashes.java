@@ -30,7 +30,7 @@ public record WheelFileHashes(
     return new WheelFileTree(String.valueOf(file.getFileName()), file);
   }
 
-  List<EntryPointScript> entryPointScripts(VirtualEnvironment environment) {
+  List<EntryPointScript> listEntryPointScripts(VirtualEnvironment environment) {
     return EntryPointScript.fromEntryPoints(
         EntryPoints.parseLeniently(entryPointsText), environment.pythonVersion());
   }

@@ -102,7 +102,7 @@ record ArchiveMemberListComparer(
     }
     byte[] leftBytes = left.read(path);
     byte[] rightBytes = right.read(path);
-    if (FileNameClassifier.isRecordFile(path)) {
+    if (ArchiveFileNameMatcher.isRecordFile(path)) {
       WheelRecordFileComparer.compare(toDisplayPath(path), leftBytes, rightBytes, differingPaths)
           .forEach(collector::add);
     } else {
@@ -123,9 +123,11 @@ record ArchiveMemberListComparer(
       Set<String> differingPaths, boolean areWheels) {
     // Ignore RECORD and its signature files: normalizing a wheel regenerates RECORD and drops the
     // signatures.
-    String recordFileRegex = FileNameClassifier.DIST_INFO_REGEX + "RECORD(\\.jws|\\.p7s)?";
+    String recordFileRegex = ArchiveFileNameMatcher.DIST_INFO_REGEX + "RECORD(\\.jws|\\.p7s)?";
     String metadataPathRegex =
-        areWheels ? FileNameClassifier.DIST_INFO_REGEX + ".*" : ".*\\.egg-info/.*|[^/]*/PKG-INFO";
+        areWheels
+            ? ArchiveFileNameMatcher.DIST_INFO_REGEX + ".*"
+            : ".*\\.egg-info/.*|[^/]*/PKG-INFO";
     List<String> significantPaths =
         differingPaths.stream()
             .filter(path -> !(areWheels && path.matches(recordFileRegex)))

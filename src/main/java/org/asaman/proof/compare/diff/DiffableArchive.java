@@ -36,7 +36,7 @@ abstract sealed class DiffableArchive implements AutoCloseable
     return ExceptionTranslator.read(
         file,
         () ->
-            FileNameClassifier.isZip(String.valueOf(file.getFileName()))
+            ArchiveFileNameMatcher.isZip(String.valueOf(file.getFileName()))
                 ? new DiffableZipArchive(file, limits)
                 : new DiffableTarArchive(file, limits));
   }

@@ -56,7 +56,7 @@ final class DiffableTarArchive extends DiffableArchive implements ArchiveMemberS
 
   private static String detectFormat(Path file) {
     String suffix =
-        FileNameClassifier.findTarSuffix(String.valueOf(file.getFileName())).orElse(".tar");
+        ArchiveFileNameMatcher.findTarSuffix(String.valueOf(file.getFileName())).orElse(".tar");
     return suffix.equals(".tgz") ? "tar.gz" : suffix.substring(1);
   }
 

@@ -29,17 +29,17 @@ record DifferenceSnippets(String left, String right) {
   }
 
   /// Escapes unprintable characters and truncates the result to [#MAX_CHARS].
-  static String abbreviate(String abbreviate) {
-    return abbreviate(abbreviate, 0);
+  static String abbreviate(String text) {
+    return abbreviate(text, 0);
   }
 
-  private static String abbreviate(String abbreviate, int startIndex) {
+  private static String abbreviate(String text, int startIndex) {
     String leadingEllipsis = startIndex > 0 ? "…" : "";
-    int end = Math.min(abbreviate.length(), startIndex + MAX_CHARS);
+    int end = Math.min(text.length(), startIndex + MAX_CHARS);
     String escapedText =
-        DisplayTextSanitizer.escape(abbreviate.substring(startIndex, end).replace("\t", "\\t"));
+        DisplayTextSanitizer.escape(text.substring(startIndex, end).replace("\t", "\\t"));
     boolean isComplete =
-        end == abbreviate.length() && escapedText.length() + leadingEllipsis.length() <= MAX_CHARS;
+        end == text.length() && escapedText.length() + leadingEllipsis.length() <= MAX_CHARS;
     int availableChars = MAX_CHARS - 1 - leadingEllipsis.length();
     return leadingEllipsis
         + (isComplete

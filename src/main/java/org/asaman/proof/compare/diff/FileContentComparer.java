@@ -59,14 +59,14 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
 
   private List<ArchiveDifference> compareKnownFormat(
       String displayPath, String path, byte[] left, byte[] right) throws IOException {
-    if (path.matches("(.*/)?PKG-INFO|" + FileNameClassifier.DIST_INFO_REGEX + "METADATA")) {
+    if (path.matches("(.*/)?PKG-INFO|" + ArchiveFileNameMatcher.DIST_INFO_REGEX + "METADATA")) {
       return MetadataHeaderComparer.compare(
           displayPath, ArchiveDifference.Kind.METADATA, left, right);
     }
-    if (path.matches(FileNameClassifier.DIST_INFO_REGEX + "WHEEL")) {
+    if (path.matches(ArchiveFileNameMatcher.DIST_INFO_REGEX + "WHEEL")) {
       return MetadataHeaderComparer.compare(displayPath, ArchiveDifference.Kind.WHEEL, left, right);
     }
-    if (FileNameClassifier.endsWithIgnoreCase(path, ".json")) {
+    if (ArchiveFileNameMatcher.endsWithIgnoreCase(path, ".json")) {
       return JsonFieldComparer.compare(displayPath, left, right);
     }
     List<ArchiveDifference> sectionDifferences =
@@ -84,10 +84,10 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
   private boolean tryCompareAsArchives(
       String displayPath, String path, byte[] left, byte[] right, int depth) {
     Optional<String> suffix =
-        FileNameClassifier.isZip(path)
+        ArchiveFileNameMatcher.isZip(path)
             ? Optional.of(".zip")
-            : FileNameClassifier.findTarSuffix(path);
-    if ((suffix.isEmpty() && !FileNameClassifier.endsWithIgnoreCase(path, ".gz"))
+            : ArchiveFileNameMatcher.findTarSuffix(path);
+    if ((suffix.isEmpty() && !ArchiveFileNameMatcher.endsWithIgnoreCase(path, ".gz"))
         || !collector.tryReserveNestedArchive()) {
       return false;
     }

@@ -28,7 +28,7 @@ final class WheelRecordFileComparer {
     paths.addAll(rightRows.keySet());
     paths.removeIf(path -> Objects.equals(leftRows.get(path), rightRows.get(path)));
     for (String path : paths) {
-      if (!differingPaths.contains(path) || FileNameClassifier.isRecordFile(path)) {
+      if (!differingPaths.contains(path) || ArchiveFileNameMatcher.isRecordFile(path)) {
         differences.add(
             "row " + path, leftRows.getOrDefault(path, ""), rightRows.getOrDefault(path, ""));
       }

@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.PortablePath;
 /// most once.
 public final class DiskFileTree implements FileTree {
   private static final int MAX_FILES = 2_000_000;
-  private static final ThreadLocal<FileContentFingerprint.Hasher> FINGERPRINT_READER =
+  private static final ThreadLocal<FileContentFingerprint.Hasher> HASHER =
       ThreadLocal.withInitial(FileContentFingerprint.Hasher::new);
 
   private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
@@ -101,8 +101,7 @@ public final class DiskFileTree implements FileTree {
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return fingerprintCache.computeIfAbsent(
-        path, _ -> FINGERPRINT_READER.get().computeFingerprint(this, path));
+    return fingerprintCache.computeIfAbsent(path, _ -> HASHER.get().computeFingerprint(this, path));
   }
 
   @Override

@@ -49,10 +49,10 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
   /// Ignores version suffixes, because the rebuild links to this machine's version of the library.
   boolean isBundledCopy(String rebuiltName, String publishedName) {
     return fileNames.contains(publishedName)
-        && baseLibraryName(rebuiltName).equals(baseLibraryName(publishedName));
+        && stripHashAndVersion(rebuiltName).equals(stripHashAndVersion(publishedName));
   }
 
-  private static String baseLibraryName(String name) {
+  private static String stripHashAndVersion(String name) {
     return BundledLibrary.originalName(name).replaceFirst("\\..*", "");
   }
 }

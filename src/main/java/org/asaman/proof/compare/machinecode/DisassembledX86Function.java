@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.asaman.proof.compare.machinecode.function.X86Function;
-import org.asaman.proof.compare.machinecode.function.X86FunctionProofFailedException;
+import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 
 /// Implements [X86Function] by disassembling a function of the rebuilt or the published ELF file.
 /// Includes the parts that the compiler moved out of line, such as `foo.cold`.
@@ -28,19 +28,21 @@ final class DisassembledX86Function implements X86Function {
 
   DisassembledX86Function(
       ElfMemoryImage image,
-      Map<UnwindEntry, String> namesByFrame,
+      Map<UnwindEntry, String> namesByUnwindEntry,
       Map<Long, List<Long>> jumpTables,
       java.util.function.Function<Reference, ExternalTarget> targetResolver) {
-    this.entryAddress = namesByFrame.keySet().iterator().next().start();
+    this.entryAddress = namesByUnwindEntry.keySet().iterator().next().start();
     this.jumpTables = jumpTables;
     this.targetResolver = targetResolver;
-    namesByFrame.forEach((frame, name) -> {
-      unwindRulesByStart.put(frame.start(), new DwarfCallFrameRules(image, frame, name));
-      Decoder decoder = RebuiltX86FunctionLayout.createDecoder(image, frame.start(), frame.size());
+    namesByUnwindEntry.forEach((unwindEntry, name) -> {
+      unwindRulesByStart.put(
+          unwindEntry.start(), new DwarfCallFrameRules(image, unwindEntry, name));
+      Decoder decoder =
+          RebuiltX86FunctionLayout.createDecoder(image, unwindEntry.start(), unwindEntry.size());
       Decoder amdDecoder =
           RebuiltX86FunctionLayout.createDecoder(
-              image, frame.start(), frame.size(), DecoderOptions.AMD);
-      while (decoder.getIP() < frame.start() + frame.size()) {
+              image, unwindEntry.start(), unwindEntry.size(), DecoderOptions.AMD);
+      while (decoder.getIP() < unwindEntry.start() + unwindEntry.size()) {
         Instruction instruction = decoder.decode();
         // AMD and Intel processors interpret some prefixes differently, so reject an instruction
         // unless both decode it identically.
@@ -51,7 +53,7 @@ final class DisassembledX86Function implements X86Function {
                 && ElfPaddingValidator.nopLengthAt(
                         image, instruction.getIP(), instruction.getNextIP())
                     == 0)) {
-          throw new X86FunctionProofFailedException("an unknown instruction");
+          throw new X86FunctionNotProvenException("an unknown instruction");
         }
         instructions.put(instruction.getIP(), instruction);
         Optional.ofNullable(RebuiltX86FunctionLayout.extractReference(decoder, instruction))

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.compare.machinecode.function.X86Function;
-import org.asaman.proof.compare.machinecode.function.X86FunctionProofFailedException;
+import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 
 /// Parses a function's DWARF call frame information and exception table, which describe how to
 /// unwind the stack at each of its addresses.
@@ -41,36 +41,37 @@ final class DwarfCallFrameRules {
 
   private final NavigableMap<Long, SortedMap<Long, Long>> rulesByAddress = new TreeMap<>();
   private final NavigableMap<Long, CallSite> callSitesByStart = new TreeMap<>();
-  private final UnwindEntry frame;
+  private final UnwindEntry unwindEntry;
   private final String exceptionTableName;
 
-  /// Parses the unwind rules and exception handlers of `frame`.
+  /// Parses the unwind rules and exception handlers of `unwindEntry`.
   ///
   /// @param exceptionTableName identifies the function's exception table; must be equal for the
   ///   rebuilt and the published function
   /// @throws X86FunctionProofFailedException for rules that ordinary functions do not use, such as
   ///   DWARF expressions
-  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry frame, String exceptionTableName) {
-    this.frame = frame;
+  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String exceptionTableName) {
+    this.unwindEntry = unwindEntry;
     this.exceptionTableName = exceptionTableName;
-    Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(frame.commonInfo().rules());
+    Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(unwindEntry.commonInfo().rules());
     if (!cieMatcher.matches()) {
-      throw unsupportedRulesError();
+      throw createUnsupportedRulesError();
     }
     try {
       readRules(cieMatcher.group(1), Map.of(CFA_REGISTER_KEY, DWARF_RSP, CFA_OFFSET_KEY, 8L));
       if (rulesByAddress.size() > 1) {
-        throw unsupportedRulesError();
+        throw createUnsupportedRulesError();
       }
-      readRules(frame.rules(), Objects.requireNonNull(rulesByAddress.get(frame.start())));
-      if (frame.exceptionTableAddress() != 0) {
+      readRules(
+          unwindEntry.rules(), Objects.requireNonNull(rulesByAddress.get(unwindEntry.start())));
+      if (unwindEntry.exceptionTableAddress() != 0) {
         readCallSites(
             ByteBuffer.wrap(image.fileBytes)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .position(image.toFileOffset(frame.exceptionTableAddress(), 1)));
+                .position(image.toFileOffset(unwindEntry.exceptionTableAddress(), 1)));
       }
     } catch (BufferUnderflowException | NoSuchElementException _) {
-      throw unsupportedRulesError();
+      throw createUnsupportedRulesError();
     }
   }
 
@@ -79,7 +80,7 @@ final class DwarfCallFrameRules {
         ByteBuffer.wrap(HexFormat.of().parseHex(programHex)).order(ByteOrder.LITTLE_ENDIAN);
     SortedMap<Long, Long> row = new TreeMap<>(initialRules);
     Deque<SortedMap<Long, Long>> savedRows = new ArrayDeque<>();
-    long address = frame.start();
+    long address = unwindEntry.start();
     while (program.hasRemaining()) {
       int opcode = Byte.toUnsignedInt(program.get());
       long inlineOperand = opcode & 0x3f;
@@ -95,7 +96,7 @@ final class DwarfCallFrameRules {
           // Reject DW_CFA_restore for a register that has an initial rule, because unwinders
           // disagree on whether that rule is restored.
           if (initialRules.containsKey(inlineOperand)) {
-            throw unsupportedRulesError();
+            throw createUnsupportedRulesError();
           }
           row.remove(requireCalleeSaved(inlineOperand));
         }
@@ -112,7 +113,7 @@ final class DwarfCallFrameRules {
         case 0x0d -> row.put(CFA_REGISTER_KEY, readUleb128(program));
         case 0x0e -> row.put(CFA_OFFSET_KEY, readUleb128(program));
         case 0x2e -> row.put(ARGS_SIZE_KEY, readUleb128(program));
-        default -> throw unsupportedRulesError();
+        default -> throw createUnsupportedRulesError();
       }
     }
     rulesByAddress.put(address, row);
@@ -120,7 +121,7 @@ final class DwarfCallFrameRules {
 
   private static long requireCalleeSaved(long register) {
     if (!CALLEE_SAVED_BY_DWARF_NUMBER.containsKey(register)) {
-      throw unsupportedRulesError();
+      throw createUnsupportedRulesError();
     }
     return register;
   }
@@ -131,13 +132,13 @@ final class DwarfCallFrameRules {
     if (exceptionTable.get() != -1
         || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
         || exceptionTable.get() != 1) {
-      throw unsupportedRulesError();
+      throw createUnsupportedRulesError();
     }
     for (long end = readUleb128(exceptionTable) + exceptionTable.position();
         exceptionTable.position() < end; ) {
-      long start = frame.start() + readUleb128(exceptionTable);
+      long start = unwindEntry.start() + readUleb128(exceptionTable);
       if (!callSitesByStart.isEmpty() && start < callSitesByStart.lastEntry().getValue().end) {
-        throw unsupportedRulesError();
+        throw createUnsupportedRulesError();
       }
       callSitesByStart.put(
           start,
@@ -157,11 +158,11 @@ final class DwarfCallFrameRules {
         return value;
       }
     }
-    throw unsupportedRulesError();
+    throw createUnsupportedRulesError();
   }
 
-  private static X86FunctionProofFailedException unsupportedRulesError() {
-    return new X86FunctionProofFailedException("unknown unwind rules");
+  private static X86FunctionNotProvenException createUnsupportedRulesError() {
+    return new X86FunctionNotProvenException("unknown unwind rules");
   }
 
   /// Returns the stack unwinding information that applies at `address`.
@@ -179,7 +180,7 @@ final class DwarfCallFrameRules {
     for (var register : CALLEE_SAVED_BY_DWARF_NUMBER.entrySet()) {
       requiredRegisterMask |= row.containsKey(register.getKey()) ? 0 : 1L << register.getValue();
     }
-    if (!isCall || frame.exceptionTableAddress() == 0) {
+    if (!isCall || unwindEntry.exceptionTableAddress() == 0) {
       return new X86Function.UnwindInfo(row.toString(), requiredRegisterMask, 0);
     }
     Optional<CallSite> site =
@@ -197,7 +198,7 @@ final class DwarfCallFrameRules {
                 .orElse(" terminate"),
         requiredRegisterMask,
         site.filter(callSite -> callSite.handlerOffset != 0)
-            .map(callSite -> frame.start() + callSite.handlerOffset)
+            .map(callSite -> unwindEntry.start() + callSite.handlerOffset)
             .orElse(0L));
   }
 }

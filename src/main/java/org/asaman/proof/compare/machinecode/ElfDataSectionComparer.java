@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.DATA;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -132,7 +132,7 @@ final class ElfDataSectionComparer {
 
   private static void requireDataMatch(boolean condition, Block block, long address) {
     if (!condition) {
-      throw new ElfProofFailedException(
+      throw new ElfEquivalenceNotProvenException(
           DATA, block.name() + "+0x" + Long.toHexString(address - block.start()));
     }
   }

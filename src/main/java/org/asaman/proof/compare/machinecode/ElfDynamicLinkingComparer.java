@@ -1,10 +1,10 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.START_UP_CODE;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNWIND_TABLES;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,9 @@ final class ElfDynamicLinkingComparer {
           "DT_" + tag);
     }
     require(
-        effectiveFlags(rebuiltSection) == effectiveFlags(publishedSection), LINKING, "DT_FLAGS");
+        computeEffectiveFlags(rebuiltSection) == computeEffectiveFlags(publishedSection),
+        LINKING,
+        "DT_FLAGS");
     require(
         rebuiltSection.has(ElfDynamicSection.Tag.SONAME)
                 == publishedSection.has(ElfDynamicSection.Tag.SONAME)
@@ -192,7 +194,7 @@ final class ElfDynamicLinkingComparer {
         : List.of();
   }
 
-  private static long effectiveFlags(ElfDynamicSection dynamicSection) {
+  private static long computeEffectiveFlags(ElfDynamicSection dynamicSection) {
     return dynamicSection.get(ElfDynamicSection.Tag.FLAGS)
         | (dynamicSection.has(ElfDynamicSection.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
   }
@@ -226,7 +228,7 @@ final class ElfDynamicLinkingComparer {
               && rebuiltSymbol.attributes() == publishedSymbol.attributes()
               && rebuiltSymbol.isDefined() == publishedSymbol.isDefined()
               && rebuiltSymbol.isFoundByDlsym() == publishedSymbol.isFoundByDlsym()
-              && expectedPublishedSize(addressMap, rebuiltSymbol) == publishedSymbol.size()
+              && computeExpectedPublishedSize(addressMap, rebuiltSymbol) == publishedSymbol.size()
               && ((rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal())
                   ? addressMap.addressesCorrespond(
                       0, rebuiltSymbol.value(), publishedSymbol.value())
@@ -235,11 +237,11 @@ final class ElfDynamicLinkingComparer {
           publishedSymbol.versionedName());
     }
     if (!unmatchedSymbols.isEmpty()) {
-      throw new ElfProofFailedException(LINKING, unmatchedSymbols.firstKey());
+      throw new ElfEquivalenceNotProvenException(LINKING, unmatchedSymbols.firstKey());
     }
   }
 
-  private static long expectedPublishedSize(
+  private static long computeExpectedPublishedSize(
       PublishedToRebuiltAddressMap addressMap, DynamicSymbol rebuiltSymbol) {
     Block function =
         rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal()
@@ -251,53 +253,53 @@ final class ElfDynamicLinkingComparer {
   }
 
   static void checkUnwindTables(PublishedToRebuiltAddressMap addressMap) {
-    var publishedFrames =
+    var publishedEntries =
         addressMap.publishedLibrary.unwindEntries().stream()
-            .filter(frame -> !addressMap.publishedLibrary.plt().isPltUnwindEntry(frame))
+            .filter(unwindEntry -> !addressMap.publishedLibrary.plt().isPltUnwindEntry(unwindEntry))
             .iterator();
-    for (UnwindEntry rebuiltFrame : addressMap.rebuiltLibrary.unwindEntries()) {
-      if (!addressMap.rebuiltBlocks.isInPlt(rebuiltFrame.start())) {
-        Block block = addressMap.rebuiltBlocks.blockAt(rebuiltFrame.start());
+    for (UnwindEntry rebuiltEntry : addressMap.rebuiltLibrary.unwindEntries()) {
+      if (!addressMap.rebuiltBlocks.isInPlt(rebuiltEntry.start())) {
+        Block block = addressMap.rebuiltBlocks.blockAt(rebuiltEntry.start());
         require(
-            publishedFrames.hasNext()
-                && framesMatch(addressMap, rebuiltFrame, publishedFrames.next()),
+            publishedEntries.hasNext()
+                && unwindEntriesMatch(addressMap, rebuiltEntry, publishedEntries.next()),
             UNWIND_TABLES,
             block == null ? ".eh_frame" : block.name());
       }
     }
-    require(!publishedFrames.hasNext(), UNWIND_TABLES, ".eh_frame");
+    require(!publishedEntries.hasNext(), UNWIND_TABLES, ".eh_frame");
   }
 
-  private static boolean framesMatch(
+  private static boolean unwindEntriesMatch(
       PublishedToRebuiltAddressMap addressMap,
-      UnwindEntry rebuiltFrame,
-      UnwindEntry publishedFrame) {
-    long lastByteOffset = Math.max(0, rebuiltFrame.size() - 1);
-    Block function = addressMap.rebuiltBlocks.functions.get(rebuiltFrame.start());
+      UnwindEntry rebuiltEntry,
+      UnwindEntry publishedEntry) {
+    long lastByteOffset = Math.max(0, rebuiltEntry.size() - 1);
+    Block function = addressMap.rebuiltBlocks.functions.get(rebuiltEntry.start());
     // For a function with changed instructions, the equivalence proof has already compared the
     // unwind rules, so only the start address is checked.
     boolean coversSameCode =
         (function != null && addressMap.rewrittenFunctionSizes.containsKey(function))
             ? Objects.equals(
                 addressMap.addressShifts.get(function),
-                publishedFrame.start() - rebuiltFrame.start())
-            : rebuiltFrame.size() == publishedFrame.size()
-                && rebuiltFrame.rules().equals(publishedFrame.rules())
-                && addressMap.addressesCorrespond(0, rebuiltFrame.start(), publishedFrame.start())
+                publishedEntry.start() - rebuiltEntry.start())
+            : rebuiltEntry.size() == publishedEntry.size()
+                && rebuiltEntry.rules().equals(publishedEntry.rules())
+                && addressMap.addressesCorrespond(0, rebuiltEntry.start(), publishedEntry.start())
                 && addressMap.addressesCorrespond(
                     0,
-                    rebuiltFrame.start() + lastByteOffset,
-                    publishedFrame.start() + lastByteOffset);
+                    rebuiltEntry.start() + lastByteOffset,
+                    publishedEntry.start() + lastByteOffset);
     return coversSameCode
-        && rebuiltFrame.commonInfo().rules().equals(publishedFrame.commonInfo().rules())
+        && rebuiltEntry.commonInfo().rules().equals(publishedEntry.commonInfo().rules())
         && optionalAddressesMatch(
             addressMap,
-            rebuiltFrame.exceptionTableAddress(),
-            publishedFrame.exceptionTableAddress())
+            rebuiltEntry.exceptionTableAddress(),
+            publishedEntry.exceptionTableAddress())
         && optionalAddressesMatch(
             addressMap,
-            rebuiltFrame.commonInfo().personalityAddress(),
-            publishedFrame.commonInfo().personalityAddress());
+            rebuiltEntry.commonInfo().personalityAddress(),
+            publishedEntry.commonInfo().personalityAddress());
   }
 
   private static boolean optionalAddressesMatch(

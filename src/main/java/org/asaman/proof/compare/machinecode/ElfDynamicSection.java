@@ -1,9 +1,9 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,7 +65,7 @@ final class ElfDynamicSection {
     this.image = image;
     Segment segment = image.findSegment(ElfMemoryImage.PT_DYNAMIC);
     if (segment == null) {
-      throw new ElfProofFailedException(UNSUPPORTED, "no dynamic section");
+      throw new ElfEquivalenceNotProvenException(UNSUPPORTED, "no dynamic section");
     }
     List<Long> libraryNameOffsets = new ArrayList<>();
     long entryAddress = segment.start();
@@ -76,7 +76,7 @@ final class ElfDynamicSection {
               .filter(candidate -> candidate.tagValue == tagValue)
               .findAny()
               .orElseThrow(() ->
-                  new ElfProofFailedException(
+                  new ElfEquivalenceNotProvenException(
                       UNSUPPORTED, "dynamic entry 0x" + Long.toHexString(tagValue)));
       if (tag == Tag.NEEDED) {
         libraryNameOffsets.add(image.readUnsigned(entryAddress + 8, 8));

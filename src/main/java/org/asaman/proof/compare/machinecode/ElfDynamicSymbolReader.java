@@ -1,8 +1,8 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,7 +124,8 @@ final class ElfDynamicSymbolReader {
                 && name.length() < 100
                 && !name.contains(" ")
                 && (flags == 0 || flags == VER_FLG_WEAK)
-                && image.readUnsigned(entryAddress, 4) == ElfSymbolHashTableValidator.sysvHash(name)
+                && image.readUnsigned(entryAddress, 4)
+                    == ElfSymbolHashTableValidator.computeSysvHash(name)
                 && index > 1
                 && index < 0x8000
                 && versions.put(index, flags == 0 ? name : name + " (weak)") == null,

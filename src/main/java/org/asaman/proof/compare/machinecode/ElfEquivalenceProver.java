@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.FUNCTIONS;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +33,7 @@ public final class ElfEquivalenceProver {
   private final ElfMemoryImage rebuiltImage;
   private final Set<Block> differingDataBlocks = new HashSet<>();
   private final List<ElfEquivalenceResult.FunctionDiff> differingFunctions = new ArrayList<>();
-  private @Nullable ElfProofFailedException failure;
+  private @Nullable ElfEquivalenceNotProvenException failure;
   private int equalFunctionCount;
 
   private ElfEquivalenceProver(
@@ -60,7 +60,7 @@ public final class ElfEquivalenceProver {
       ElfSharedLibrary rebuiltLibrary =
           ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuilt.REBUILT);
       return new ElfEquivalenceProver(
-              ElfProofFailedException.attributeFailureTo(
+              ElfEquivalenceNotProvenException.attributeFailureTo(
                   PublishedOrRebuilt.REBUILT,
                   () -> new PublishedToRebuiltAddressMap(publishedLibrary, rebuiltLibrary)),
               publishedLibrary.dynamicSection().neededLibraries.stream()
@@ -68,7 +68,7 @@ public final class ElfEquivalenceProver {
                   ? bundledLibraries
                   : AuditwheelBundledLibraries.NONE)
           .runAllChecks();
-    } catch (ElfProofFailedException e) {
+    } catch (ElfEquivalenceNotProvenException e) {
       return new ElfEquivalenceResult(e.reason, e.location, e.side, 0, 0, 0, List.of(), List.of());
     }
   }
@@ -84,9 +84,9 @@ public final class ElfEquivalenceProver {
             ""));
     runCheck(() -> ElfProgramHeaderComparer.checkHeaderTableAndNotes(addressMap));
     var publishedSymbols = ElfSectionsAndSymbols.readFunctionSymbols(publishedImage);
-    var addressGuesser = new ElfBlockAddressGuesser(addressMap, functions, publishedSymbols);
+    var locator = new ElfCodeAndDataLocator(addressMap, functions, publishedSymbols);
     runCheck(() ->
-        ElfChangedFunctionProver.proveAll(
+        ElfFunctionBehaviorComparer.proveAll(
             addressMap,
             functions.stream().filter(function -> !matchesPublishedFunction(function)).toList()));
     var dataComparer = new ElfDataSectionComparer(addressMap);
@@ -97,7 +97,7 @@ public final class ElfEquivalenceProver {
         differingDataBlocks.remove(block);
       });
     }
-    functions.forEach(function -> runCheck(() -> checkFunction(function, addressGuesser)));
+    functions.forEach(function -> runCheck(() -> checkFunction(function, locator)));
     runCheck(() -> ElfFunctionLayoutComparer.check(addressMap));
     runCheck(() -> ElfDynamicLinkingComparer.checkDynamicSections(addressMap, bundledLibraries));
     runCheck(() -> ElfDynamicLinkingComparer.checkSymbols(addressMap));
@@ -142,7 +142,7 @@ public final class ElfEquivalenceProver {
   private void runCheck(Runnable check) {
     try {
       check.run();
-    } catch (ElfProofFailedException e) {
+    } catch (ElfEquivalenceNotProvenException e) {
       if (failure == null || e.reason.compareTo(failure.reason) < 0) {
         failure = e;
       }
@@ -165,8 +165,7 @@ public final class ElfEquivalenceProver {
                 addressMap.readPublishedTarget(reference, shift)));
   }
 
-  private void checkFunction(
-      RebuiltX86FunctionLayout function, ElfBlockAddressGuesser addressGuesser) {
+  private void checkFunction(RebuiltX86FunctionLayout function, ElfCodeAndDataLocator locator) {
     Block block = function.block();
     long shift = addressMap.addressShifts.getOrDefault(block, -block.end());
     long publishedStart = block.start() + shift;
@@ -191,14 +190,14 @@ public final class ElfEquivalenceProver {
         long size =
             hasSameBytes
                 ? block.size()
-                : addressGuesser.publishedFunctionSizes.getOrDefault(publishedStart, block.size());
+                : locator.publishedFunctionSizes.getOrDefault(publishedStart, block.size());
         differingFunctions.add(
             new ElfEquivalenceResult.FunctionDiff(
                 block.name(),
                 SideBySideDisassemblyFormatter.formatDiff(
                     addressMap, block, publishedStart, size, mismatchedOperands)));
       }
-      throw new ElfProofFailedException(FUNCTIONS, block.name());
+      throw new ElfEquivalenceNotProvenException(FUNCTIONS, block.name());
     }
     equalFunctionCount++;
     publishedImage.markAccounted(publishedStart, block.size());
@@ -209,12 +208,11 @@ public final class ElfEquivalenceProver {
     Set<String> rebuiltNames = new HashSet<>();
     addressMap.rebuiltBlocks.sections.symbols().stream()
         .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
-        .forEach(
-            symbol -> rebuiltNames.add(ElfBlockAddressGuesser.stripRustcHashes(symbol.name())));
+        .forEach(symbol -> rebuiltNames.add(ElfCodeAndDataLocator.stripRustcHashes(symbol.name())));
     return publishedSymbols.stream()
         .filter(symbol -> !publishedImage.accountedBytes.get((int) symbol.start()))
         .map(ElfSectionsAndSymbols.SymbolEntry::name)
-        .filter(name -> !rebuiltNames.contains(ElfBlockAddressGuesser.stripRustcHashes(name)))
+        .filter(name -> !rebuiltNames.contains(ElfCodeAndDataLocator.stripRustcHashes(name)))
         .distinct()
         .sorted()
         .limit(MAX_REPORTED_FUNCTION_NAMES)

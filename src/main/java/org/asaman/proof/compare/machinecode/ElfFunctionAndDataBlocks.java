@@ -1,9 +1,9 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.BitSet;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ final class ElfFunctionAndDataBlocks {
 
   /// The data sections that have a symbol at their end, such as `__stop_hooks`, keyed by end
   /// address. Such an address is ambiguous, because the next section can start there too.
-  final Map<Long, Block> dataBlocksByEndSymbol = new HashMap<>();
+  final Map<Long, Block> dataBlocksByEndSymbolAddress = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
   private final Map<Integer, Block> dataBlocksBySectionIndex = new HashMap<>();
@@ -135,7 +135,8 @@ final class ElfFunctionAndDataBlocks {
                 image.readAtOffset(entryOffset, 8),
                 new LinkTimeRelocation(
                     type != 1, type <= 2, sections.symbols().get((int) symbolIndex)));
-        default -> throw new ElfProofFailedException(UNSUPPORTED, "relocation of type " + type);
+        default ->
+            throw new ElfEquivalenceNotProvenException(UNSUPPORTED, "relocation of type " + type);
       }
     }
   }
@@ -211,7 +212,7 @@ final class ElfFunctionAndDataBlocks {
       if (sections.symbols().stream()
           .anyMatch(
               symbol -> symbol.sectionIndex() == sectionIndex && symbol.start() == block.end())) {
-        dataBlocksByEndSymbol.put(block.end(), block);
+        dataBlocksByEndSymbolAddress.put(block.end(), block);
       }
     }
   }

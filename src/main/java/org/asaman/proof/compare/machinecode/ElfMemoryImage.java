@@ -160,7 +160,8 @@ final class ElfMemoryImage {
   Segment requireLoadSegment(long address, long length) {
     Segment segment = findLoadSegment(address, length);
     if (segment == null) {
-      throw new ElfProofFailedException(MALFORMED, "address 0x" + Long.toHexString(address), side);
+      throw new ElfEquivalenceNotProvenException(
+          MALFORMED, "address 0x" + Long.toHexString(address), side);
     }
     return segment;
   }
@@ -238,16 +239,17 @@ final class ElfMemoryImage {
   void markAccounted(long address, long length) {
     var _ = requireLoadSegment(address, length);
     if (!accountedBytes.get((int) address, (int) (address + length)).isEmpty()) {
-      throw new ElfProofFailedException(
+      throw new ElfEquivalenceNotProvenException(
           UNEXPLAINED_BYTES, "two uses of 0x" + Long.toHexString(address));
     }
     accountedBytes.set((int) address, (int) (address + length));
   }
 
-  /// Throws an [ElfProofFailedException] that is attributed to this file if `condition` is false.
+  /// Throws an [ElfEquivalenceNotProvenException] that is attributed to this file if `condition` is
+  /// false.
   void require(boolean condition, ElfEquivalenceResult.Cause reason, String location) {
     if (!condition) {
-      throw new ElfProofFailedException(reason, location, side);
+      throw new ElfEquivalenceNotProvenException(reason, location, side);
     }
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -81,7 +81,7 @@ final class ElfProcedureLinkageTable {
       MachineCodeBytePattern pattern, long address) {
     var match = pattern.matchAt(image, address);
     if (match == null) {
-      throw new ElfProofFailedException(LINKING, "PLT");
+      throw new ElfEquivalenceNotProvenException(LINKING, "PLT");
     }
     image.markAccounted(address, match.end() - address);
     return match;
@@ -117,31 +117,32 @@ final class ElfProcedureLinkageTable {
     return symbolsByStubAddress.get(address);
   }
 
-  /// Returns true if `frame` is the unwind entry that GNU ld generates for the PLT.
-  boolean isPltUnwindEntry(UnwindEntry frame) {
-    if (!frame.commonInfo().rules().equals("zR 017810 0c07089001")) {
+  /// Returns true if `unwindEntry` is the unwind entry that GNU ld generates for the PLT.
+  boolean isPltUnwindEntry(UnwindEntry unwindEntry) {
+    if (!unwindEntry.commonInfo().rules().equals("zR 017810 0c07089001")) {
       return false;
     }
-    if (frame.start() == headerAddress) {
+    if (unwindEntry.start() == headerAddress) {
       // The unwind rule contains the offset at which a stub's `push` ends: 9 if the stub starts
       // with `endbr64`, and otherwise 11.
       String offsetAfterPushHex =
           !relocations.pltEntries.isEmpty() && image.readUnsigned(headerAddress + 16, 1) == 0xf3
               ? "9"
               : "b";
-      return frame.size() == 16L * (relocations.pltEntries.size() + 1)
-          && frame
+      return unwindEntry.size() == 16L * (relocations.pltEntries.size() + 1)
+          && unwindEntry
               .rules()
               .equals("0e10460e184a0f0b770880003f1a3" + offsetAfterPushHex + "2a332422");
     }
-    if (!symbolsByStubAddress.containsKey(frame.start()) || !frame.rules().isEmpty()) {
+    if (!symbolsByStubAddress.containsKey(unwindEntry.start()) || !unwindEntry.rules().isEmpty()) {
       return false;
     }
-    int stubBytes = image.readUnsigned(frame.start(), 1) == 0xf3 ? 16 : 8;
-    long address = frame.start();
-    while (address < frame.start() + frame.size() && symbolsByStubAddress.containsKey(address)) {
+    int stubBytes = image.readUnsigned(unwindEntry.start(), 1) == 0xf3 ? 16 : 8;
+    long address = unwindEntry.start();
+    while (address < unwindEntry.start() + unwindEntry.size()
+        && symbolsByStubAddress.containsKey(address)) {
       address += stubBytes;
     }
-    return frame.size() > 0 && address == frame.start() + frame.size();
+    return unwindEntry.size() > 0 && address == unwindEntry.start() + unwindEntry.size();
   }
 }

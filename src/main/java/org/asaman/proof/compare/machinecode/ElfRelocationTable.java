@@ -1,9 +1,9 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -128,7 +128,8 @@ final class ElfRelocationTable {
   void checkAllUsed() {
     for (long address : entriesByAddress.keySet()) {
       if (!usedAddresses.get((int) address)) {
-        throw new ElfProofFailedException(LINKING, "relocation at 0x" + Long.toHexString(address));
+        throw new ElfEquivalenceNotProvenException(
+            LINKING, "relocation at 0x" + Long.toHexString(address));
       }
     }
   }

@@ -91,7 +91,7 @@ record ElfSectionsAndSymbols(
                   && symbol.size > 0
                   && image.isMapped(symbol.start, symbol.size, ElfMemoryImage.EXECUTE))
           .toList();
-    } catch (ElfProofFailedException _) {
+    } catch (ElfEquivalenceNotProvenException _) {
       return List.of();
     }
   }

@@ -15,7 +15,7 @@ record ElfSharedLibrary(
     CRuntimeStartupCodeDetector startupCode,
     List<UnwindEntry> unwindEntries) {
   static ElfSharedLibrary read(byte[] fileBytes, PublishedOrRebuilt side) {
-    return ElfProofFailedException.attributeFailureTo(
+    return ElfEquivalenceNotProvenException.attributeFailureTo(
         side, () -> read(new ElfMemoryImage(fileBytes, side)));
   }
 

@@ -1,8 +1,8 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.BitSet;
 import java.util.List;
@@ -88,7 +88,7 @@ record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynam
         isValid &= !symbols.get(i).isDefined();
         continue;
       }
-      long hash = gnuHash(symbols.get(i));
+      long hash = computeGnuHash(symbols.get(i));
       int bucket = (int) (hash % table.bucketCount);
       expectedBloomFilter[(int) (hash / 64 % table.bloomWordCount)] |=
           (1L << hash) | (1L << (hash >> table.bloomShift));
@@ -97,7 +97,8 @@ record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynam
         expectedBuckets[bucket] = i;
       }
       startsNewChain =
-          i + 1 == symbols.size() || gnuHash(symbols.get(i + 1)) % table.bucketCount != bucket;
+          i + 1 == symbols.size()
+              || computeGnuHash(symbols.get(i + 1)) % table.bucketCount != bucket;
       isValid &= readUint32(table.chainAddress(i)) == ((hash & ~1L) | (startsNewChain ? 1 : 0));
     }
     for (int i = 0; i < expectedBloomFilter.length; i++) {
@@ -115,31 +116,31 @@ record ElfSymbolHashTableValidator(ElfMemoryImage image, ElfDynamicSection dynam
     long bucketCount = readUint32(tableAddress);
     long chainsAddress = tableAddress + 8 + 4 * bucketCount;
     image.markAccounted(tableAddress, chainsAddress + 4L * symbols.size() - tableAddress);
-    var seen = new BitSet();
+    var visitedSymbols = new BitSet();
     for (long bucket = 0; bucket < bucketCount; bucket++) {
       for (long i = readUint32(tableAddress + 8 + 4 * bucket);
           i != 0;
           i = readUint32(chainsAddress + 4 * i)) {
         require(
             i < symbols.size()
-                && !seen.get((int) i)
-                && sysvHash(symbols.get((int) i).name()) % bucketCount == bucket,
+                && !visitedSymbols.get((int) i)
+                && computeSysvHash(symbols.get((int) i).name()) % bucketCount == bucket,
             MALFORMED,
             "DT_HASH");
-        seen.set((int) i);
+        visitedSymbols.set((int) i);
       }
     }
     require(
-        readUint32(chainsAddress) == 0 && seen.cardinality() == symbols.size() - 1,
+        readUint32(chainsAddress) == 0 && visitedSymbols.cardinality() == symbols.size() - 1,
         MALFORMED,
         "DT_HASH");
   }
 
-  private static long gnuHash(DynamicSymbol symbol) {
+  private static long computeGnuHash(DynamicSymbol symbol) {
     return Integer.toUnsignedLong(symbol.name().chars().reduce(5381, (hash, c) -> hash * 33 + c));
   }
 
-  static long sysvHash(String name) {
+  static long computeSysvHash(String name) {
     int hash = 0;
     for (int i = 0; i < name.length(); i++) {
       hash = (hash << 4) + name.charAt(i);

@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNWIND_TABLES;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -64,30 +64,31 @@ final class ElfUnwindTableReader {
         !image.isMapped(headerSegment.start(), 1, ElfMemoryImage.WRITE)
             && !image.isMapped(firstEntryAddress, 1, ElfMemoryImage.WRITE));
     NavigableMap<Long, CommonInfoEntry> commonInfoByAddress = new TreeMap<>();
-    List<UnwindEntry> frames = new ArrayList<>();
+    List<UnwindEntry> unwindEntries = new ArrayList<>();
     for (long row = headerSegment.start() + 12; row < headerSegment.end(); row += 8) {
       long address = headerSegment.start() + image.readSigned(row + 4, 4);
       CommonInfoEntry commonInfo =
           commonInfoByAddress.computeIfAbsent(
               address + 4 - image.readSigned(address + 4, 4), this::readCommonInfoEntry);
-      UnwindEntry frame = readUnwindEntry(address, commonInfo);
+      UnwindEntry unwindEntry = readUnwindEntry(address, commonInfo);
       requireValid(
-          frame.start == headerSegment.start() + image.readSigned(row, 4)
-              && (frames.isEmpty()
-                  || frames.getLast().start + frames.getLast().size <= frame.start));
-      frames.add(frame);
+          unwindEntry.start == headerSegment.start() + image.readSigned(row, 4)
+              && (unwindEntries.isEmpty()
+                  || unwindEntries.getLast().start + unwindEntries.getLast().size
+                      <= unwindEntry.start));
+      unwindEntries.add(unwindEntry);
     }
     // An unwinder may scan `.eh_frame` sequentially instead of using the lookup table. Check that a
     // scan finds exactly the same entries.
     requireValid(commonInfoByAddress.firstKey() == firstEntryAddress);
     long end = firstEntryAddress;
-    for (int i = 0; i < commonInfoByAddress.size() + frames.size(); i++) {
+    for (int i = 0; i < commonInfoByAddress.size() + unwindEntries.size(); i++) {
       requireValid(entryAddresses.remove(end));
       end += 4 + image.readUnsigned(end, 4);
     }
     requireValid(image.readUnsigned(end, 4) == 0);
     image.markAccounted(firstEntryAddress, end + 4 - firstEntryAddress);
-    return frames;
+    return unwindEntries;
   }
 
   private long beginEntry(long address) {

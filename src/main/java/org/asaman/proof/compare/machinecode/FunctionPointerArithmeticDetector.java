@@ -170,14 +170,14 @@ final class FunctionPointerArithmeticDetector {
   /// an instruction does arithmetic on a pointer or reads the code it points to, or if the search
   /// exceeds [#MAX_STEPS].
   private boolean tracePointers() {
-    Set<TrackedPointer> seen = new HashSet<>();
+    Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!worklist.isEmpty()) {
       TrackedPointer pointer = worklist.pop();
       Block block = addressMap.rebuiltBlocks.blockAt(pointer.instructionAddress);
       if (block == null
           || !block.isCode()
           || pointer.instructionAddress == block.end()
-          || !seen.add(pointer)) {
+          || !visitedPointers.add(pointer)) {
         continue;
       }
       Instruction instruction =
@@ -186,7 +186,8 @@ final class FunctionPointerArithmeticDetector {
                   pointer.instructionAddress,
                   block.end() - pointer.instructionAddress)
               .decode();
-      if (seen.size() > MAX_STEPS || computesWithPointer(instruction, pointer.location)) {
+      if (visitedPointers.size() > MAX_STEPS
+          || computesWithPointer(instruction, pointer.location)) {
         return true;
       }
       propagatePointer(instruction, pointer.location);

@@ -36,7 +36,8 @@ final class PublishedToRebuiltAddressMap {
   /// to behave the same.
   final Map<Block, Long> rewrittenFunctionSizes = new HashMap<>();
 
-  /// The addresses of the jump table entries that [ElfChangedFunctionProver] has already verified.
+  /// The addresses of the jump table entries that [ElfFunctionBehaviorComparer] has already
+  /// verified.
   final Set<Long> verifiedJumpTableEntries = new HashSet<>();
 
   private final Set<Long> rewrittenEntryPoints = new HashSet<>();
@@ -197,7 +198,7 @@ final class PublishedToRebuiltAddressMap {
   /// @param referenceAddress the location of the pointer or operand that refers to
   ///   `rebuiltAddress`, or 0 if the address comes from ELF metadata
   boolean addressesCorrespond(long referenceAddress, long rebuiltAddress, long publishedAddress) {
-    Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbol.get(rebuiltAddress);
+    Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbolAddress.get(rebuiltAddress);
     if (blockEndingAtAddress != null
         && rebuiltBlocks.findTargetDataBlock(
                 rebuiltBlocks.linkTimeRelocations.get(referenceAddress))

@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
+import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfProofFailedException.require;
 
 import com.github.icedland.iced.x86.FlowControl;
 import com.github.icedland.iced.x86.Instruction;
@@ -113,7 +113,7 @@ record RebuiltX86FunctionLayout(
     while (decoder.getIP() < block.end()) {
       decoder.decode(instruction);
       if (instruction.isInvalid()) {
-        throw new ElfProofFailedException(
+        throw new ElfEquivalenceNotProvenException(
             UNSUPPORTED, "data among the instructions of " + block.name());
       }
       Reference reference = extractReference(decoder, instruction);

@@ -122,7 +122,7 @@ final class X86RegisterUsageAnalyzer {
     }
   }
 
-  X86CallingConventions conventionsFor(Block function) {
+  X86CallingConventions inferConventions(Block function) {
     long returnRegisterMask =
         X86RegisterBitmasks.RETURN_REGISTERS
             | (X86RegisterBitmasks.CALLER_SAVED
@@ -203,13 +203,13 @@ final class X86RegisterUsageAnalyzer {
   /// tail calls.
   private List<Long> findReturnAddresses(Block function) {
     List<Long> returnAddresses = new ArrayList<>();
-    Set<Block> seen = new HashSet<>(Set.of(function));
-    for (Deque<Block> worklist = new ArrayDeque<>(seen); !worklist.isEmpty(); ) {
+    Set<Block> visitedFunctions = new HashSet<>(Set.of(function));
+    for (Deque<Block> worklist = new ArrayDeque<>(visitedFunctions); !worklist.isEmpty(); ) {
       for (long edge : incomingEdges.getOrDefault(worklist.pop(), List.of())) {
         Block jumpingFunction = findFunctionAt(-edge);
         if (edge > 0) {
           returnAddresses.add(edge);
-        } else if (jumpingFunction != null && seen.add(jumpingFunction)) {
+        } else if (jumpingFunction != null && visitedFunctions.add(jumpingFunction)) {
           worklist.push(jumpingFunction);
         }
       }
@@ -240,15 +240,15 @@ final class X86RegisterUsageAnalyzer {
     long writeMask =
         X86RegisterBitmasks.FLAGS_MASK; // Compilers assume that calls change the flags.
     boolean hasUnknownJumpTarget = false;
-    Set<Block> seen = new HashSet<>(Set.of(function));
-    for (Deque<Block> worklist = new ArrayDeque<>(seen); !worklist.isEmpty(); ) {
+    Set<Block> visitedFunctions = new HashSet<>(Set.of(function));
+    for (Deque<Block> worklist = new ArrayDeque<>(visitedFunctions); !worklist.isEmpty(); ) {
       Block block = worklist.pop();
       // Treat running past a function's end as a jump to an unknown target. In compiled code that
       // path is unreachable, but hand-written assembly may really take it.
       hasUnknownJumpTarget |= fallThroughFunctions.contains(block);
       for (Instruction instruction :
           RebuiltX86FunctionLayout.decodeInstructions(image, block.start(), block.size())) {
-        writeMask |= accessedRegisterMask(instruction, false);
+        writeMask |= computeAccessedRegisterMask(instruction, false);
         hasUnknownJumpTarget |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
         long branchTarget = instruction.getNearBranchTarget();
         long calleeAddress =
@@ -269,7 +269,7 @@ final class X86RegisterUsageAnalyzer {
         if (target == null || instruction.getFlowControl() == FlowControl.INDIRECT_CALL) {
           return new Clobbers(writeMask, true, hasUnknownJumpTarget);
         }
-        if (seen.add(target)) {
+        if (visitedFunctions.add(target)) {
           worklist.push(target);
         }
       }
@@ -316,8 +316,8 @@ final class X86RegisterUsageAnalyzer {
       visitedMasks.merge(address, unwrittenMask, (oldMask, newMask) -> oldMask | newMask);
       Instruction instruction =
           RebuiltX86FunctionLayout.createDecoder(image, address, block.end() - address).decode();
-      readMask |= unwrittenMask & accessedRegisterMask(instruction, true);
-      long stillUnwrittenMask = unwrittenMask & ~overwrittenRegisterMask(instruction);
+      readMask |= unwrittenMask & computeAccessedRegisterMask(instruction, true);
+      long stillUnwrittenMask = unwrittenMask & ~computeOverwrittenRegisterMask(instruction);
       int flow = instruction.getFlowControl();
       boolean isDirect = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64;
       boolean mayLeaveFile =
@@ -372,7 +372,7 @@ final class X86RegisterUsageAnalyzer {
   /// Returns the bit mask of the registers that the instruction reads or, if `wantReads` is false,
   /// writes. Pushing a callee-saved register does not count as a read, because it only saves the
   /// value.
-  private long accessedRegisterMask(Instruction instruction, boolean wantReads) {
+  private long computeAccessedRegisterMask(Instruction instruction, boolean wantReads) {
     if (Set.of(Mnemonic.SYSCALL, Mnemonic.SYSENTER, Mnemonic.INT)
         .contains(instruction.getMnemonic())) {
       // A system call reads any general register but rsp, and writes rax, rcx and r11.
@@ -402,7 +402,7 @@ final class X86RegisterUsageAnalyzer {
 
   /// Returns the bit mask of the registers that the instruction overwrites completely. Writes of 8
   /// or 16 bits do not count, because hand-written assembly may rely on the remaining bits.
-  private long overwrittenRegisterMask(Instruction instruction) {
+  private long computeOverwrittenRegisterMask(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0;
     }

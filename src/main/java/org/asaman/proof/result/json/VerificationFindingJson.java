@@ -5,15 +5,15 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileTextExcerpt;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingHeadlineDetail;
-import org.asaman.proof.result.FindingPreviewLineSelector;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// The JSON representation of a [VerificationFinding].
 ///
@@ -24,8 +24,7 @@ public record VerificationFindingJson(
     FindingCategory concern,
     boolean grave,
     String what,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Optional<List<FindingPreviewLineSelector.Line>> preview,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<List<DiffPreviewSelector.Line>> preview,
     List<DifferenceJson> differences,
     Optional<FindingType> rule,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("explained-by")
@@ -62,10 +61,9 @@ public record VerificationFindingJson(
         finding.path(),
         finding.category(),
         finding.category().isSevere(),
-        ResultAndFindingFormatter.describeFinding(finding),
+        VerificationMessageFormatter.describeFinding(finding),
         Optional.of(
-            FindingPreviewLineSelector.selectLines(
-                finding, FindingPreviewLineSelector.MAX_LINES_IN_JSON)),
+            DiffPreviewSelector.selectLines(finding, DiffPreviewSelector.MAX_LINES_IN_JSON)),
         finding.differences().stream()
             .map(difference ->
                 new DifferenceJson(

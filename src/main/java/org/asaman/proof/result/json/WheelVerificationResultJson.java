@@ -15,14 +15,14 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.SdistToCommitStageResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.SdistToCommitComparisonResult;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelMemberSource;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelPublisherIdentity;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -58,7 +58,7 @@ public record WheelVerificationResultJson(
     Optional<RebuiltWheelInfo> rebuilt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> image,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TrustedBuilderVotes> votes,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TrustedBuilderResults> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
         Optional<LineLocation> listedAt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuickCheckJson> contents,
@@ -107,7 +107,7 @@ public record WheelVerificationResultJson(
     DistributionFileId artifact = wheelResult.artifact();
     // The JSON format stores the quick check's findings under `contents`, so omit them from the
     // top-level `members`.
-    WheelToSdistStageResult outcome =
+    WheelToSdistComparisonResult outcome =
         wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
             ? quickCheck.withFindings(List.of())
             : wheelResult.wheelComparison();
@@ -137,7 +137,7 @@ public record WheelVerificationResultJson(
         rebuildSummary.rebuiltWheel(),
         rebuildSummary.manylinuxImage(),
         publication.uploadTime(),
-        wheelResult.votes(),
+        wheelResult.builderResults(),
         wheelResult.requirementLocation(),
         wheelResult.quickCheck().map(QuickCheckJson::of),
         wheelResult.repositoryCheck().map(GitRepositoryCheckResultJson::of),
@@ -172,7 +172,7 @@ public record WheelVerificationResultJson(
   private WheelVerificationResult toResult(Optional<Message> explanation) {
     List<VerificationFinding> findings = VerificationFindingJson.toFindings(List.of(members));
     Optional<QuickCheckResult> quickCheck = contents.map(QuickCheckJson::toResult);
-    WheelToSdistStageResult outcome =
+    WheelToSdistComparisonResult outcome =
         result == WheelMatchLevel.UNKNOWN
             ? new CheckNotRunResult(summary, causes, detail, findings, explanation)
             : new RebuildCheckResult(
@@ -191,7 +191,7 @@ public record WheelVerificationResultJson(
         new DistributionFileId(name, version, filename, sha256),
         isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
         repository
-            .<SdistToCommitStageResult>map(GitRepositoryCheckResultJson::toResult)
+            .<SdistToCommitComparisonResult>map(GitRepositoryCheckResultJson::toResult)
             .orElse(new CheckNotRunResult("")),
         quickCheck,
         new LocalRebuildSummary(

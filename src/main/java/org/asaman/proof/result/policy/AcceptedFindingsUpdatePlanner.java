@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -31,12 +31,12 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
             .flatMap(wheel ->
                 run.coverage().isQuickCheck()
                         && wheel.wheelComparison() instanceof RebuildCheckResult
-                        && wheel.votes().isEmpty()
+                        && wheel.builderResults().isEmpty()
                         && !wheel.isAltered()
                     ? includeQuickCheckResult(wheel)
                     : Stream.of(wheel))
             .toList(),
-        VerificationCoverage.NONE);
+        VerificationScope.NONE);
   }
 
   /// Returns the distinct policy violations of the wheels that the user can accept but has not yet
@@ -67,7 +67,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
             .collect(Collectors.groupingBy(wheel -> wheel.artifact().normalizedName()));
     Set<String> skippedPackages =
         run.coverage().skippedItems().stream()
-            .map(VerificationCoverage.SkippedItem::normalizedName)
+            .map(VerificationScope.SkippedItem::normalizedName)
             .collect(Collectors.toSet());
     Set<AcceptedFinding> usedFindings =
         run.results().stream()
@@ -100,7 +100,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
                   PolicyViolation.findWheelViolations(
                       checkResult, requiredLevel, VerificationStrictness.STRICT)));
     }
-    return ViolationsByAcceptance.partition(wheel, violations, policy.config().acceptedFindings())
+    return WheelPolicyViolations.partition(wheel, violations, policy.config().acceptedFindings())
         .acceptedViolations()
         .values()
         .stream();
@@ -126,7 +126,10 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
           case REBUILD ->
               !run.coverage().isQuickCheck()
                   && wheel.matchLevel() != WheelMatchLevel.UNKNOWN
-                  && wheel.votes().map(TrustedBuilderVotes::includesLocalRebuild).orElse(true);
+                  && wheel
+                      .builderResults()
+                      .map(TrustedBuilderResults::includesLocalRebuild)
+                      .orElse(true);
           // Only a `--quick` run can show that the entry is obsolete. A full run builds the commit,
           // which may resolve findings that `--quick` still reports.
           case REPOSITORY ->

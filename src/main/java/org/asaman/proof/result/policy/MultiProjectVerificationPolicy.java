@@ -32,7 +32,7 @@ public record MultiProjectVerificationPolicy(
 
   /// Returns a policy with only the findings that every project has accepted, for use while the
   /// checks run.
-  public VerificationPolicy sharedPolicy() {
+  public VerificationPolicy createSharedPolicy() {
     List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
     projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));
     return new VerificationPolicy(
@@ -47,7 +47,7 @@ public record MultiProjectVerificationPolicy(
   private WheelWithPolicyDecisions evaluate(WheelVerificationResult wheel) {
     List<WheelWithPolicyDecisions> projectDecisions =
         findProjectsUsing(wheel).stream()
-            .map(project -> policyFor(project).evaluate(wheel))
+            .map(project -> createPolicyFor(project).evaluate(wheel))
             .toList();
     return projectDecisions.stream()
         .filter(WheelWithPolicyDecisions::fails)
@@ -59,7 +59,7 @@ public record MultiProjectVerificationPolicy(
   /// that project's wheels.
   public AcceptedFindingsUpdatePlanner createUpdatePlanner(
       ProjectAcceptedFindings project, VerificationRunResult run) {
-    VerificationPolicy projectPolicy = policyFor(project);
+    VerificationPolicy projectPolicy = createPolicyFor(project);
     return new AcceptedFindingsUpdatePlanner(
         projectPolicy,
         projectPolicy.evaluate(
@@ -77,7 +77,7 @@ public record MultiProjectVerificationPolicy(
     return matchingProjects.isEmpty() ? List.of(projects.getFirst()) : matchingProjects;
   }
 
-  private VerificationPolicy policyFor(ProjectAcceptedFindings project) {
+  private VerificationPolicy createPolicyFor(ProjectAcceptedFindings project) {
     return new VerificationPolicy(
         policy.requiredLevel(), policy.config().withAcceptedFindings(project.acceptedFindings()));
   }

@@ -26,7 +26,7 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// A reason why a wheel fails the policy. The user can accept a violation with `--accept`.
@@ -56,7 +56,7 @@ public record PolicyViolation(
       VerificationStrictness strictness) {
     String filename = wheel.artifact().filename();
     String sha256 = wheel.artifact().sha256();
-    WheelToSdistStageResult comparison = wheel.wheelComparison();
+    WheelToSdistComparisonResult comparison = wheel.wheelComparison();
     Check check = comparison instanceof RebuildCheckResult ? Check.REBUILD : Check.QUICK;
     List<PolicyViolation> violations = new ArrayList<>();
     wheel.effectiveWheelComparison().findings().stream()
@@ -70,7 +70,7 @@ public record PolicyViolation(
       violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.DIRECT_REFERENCE, url, "", ""));
     } else if (wheel.hasCause(MismatchOrFailureCause.NO_SDIST)) {
       violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.NO_SDIST, "", "", filename));
-    } else if (!matchLevelIgnoringMismatches(comparison).isAtLeastAsGoodAs(requiredLevel)) {
+    } else if (!computeLevelIgnoringMismatches(comparison).isAtLeastAsGoodAs(requiredLevel)) {
       violations.add(
           switch (comparison) {
             case QuickCheckResult _ ->
@@ -79,7 +79,11 @@ public record PolicyViolation(
                 fromCause(Check.REBUILD, comparison.causes().getFirst(), "", sha256, filename);
             case CheckNotRunResult _, RebuildCheckResult _ ->
                 fromCause(
-                    Check.REBUILD, matchLevelIgnoringMismatches(comparison), "", sha256, filename);
+                    Check.REBUILD,
+                    computeLevelIgnoringMismatches(comparison),
+                    "",
+                    sha256,
+                    filename);
           });
     }
     if (strictness.rejectsMachineCodeProof(comparison)) {
@@ -91,7 +95,8 @@ public record PolicyViolation(
   }
 
   /// Returns the match level that the wheel would have if all mismatching files were accepted.
-  private static WheelMatchLevel matchLevelIgnoringMismatches(WheelToSdistStageResult comparison) {
+  private static WheelMatchLevel computeLevelIgnoringMismatches(
+      WheelToSdistComparisonResult comparison) {
     if (comparison instanceof QuickCheckResult quickCheck) {
       return VerificationPolicy.bestLevelWithoutRebuild(quickCheck.hasMachineCode());
     }

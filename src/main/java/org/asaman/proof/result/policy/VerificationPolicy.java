@@ -15,15 +15,15 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.TrustedBuilderVotes;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.recipe.UsedRebuildInputs;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// Decides whether verification results pass, given the settings and the accepted findings. Exit
 /// codes and the server rely only on these decisions. This class performs no I/O.
@@ -65,7 +65,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   public VerificationRunResult evaluate(
-      List<WheelVerificationResult> results, VerificationCoverage coverage) {
+      List<WheelVerificationResult> results, VerificationScope coverage) {
     return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
   }
 
@@ -89,10 +89,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   /// Decides whether the comparison of the wheel with its sdist passes. A failing result is checked
   /// against the allow entries first, then against the accepted findings.
-  private VerificationPolicyDecision<WheelToSdistStageResult> evaluateWheelComparison(
+  private VerificationPolicyDecision<WheelToSdistComparisonResult> evaluateWheelComparison(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
     PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
-    WheelToSdistStageResult comparison = wheel.effectiveWheelComparison();
+    WheelToSdistComparisonResult comparison = wheel.effectiveWheelComparison();
     List<VerificationConfig.AllowEntry> allowEntries = List.of();
     List<PolicyViolation> violations = new ArrayList<>();
     if (status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED) {
@@ -113,7 +113,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         violations.addAll(PolicyViolation.findWheelViolations(wheel, requiredLevel, strictness()));
       } else {
         return new VerificationPolicyDecision<>(
-            status, comparison, List.of(), ViolationsByAcceptance.NONE);
+            status, comparison, List.of(), WheelPolicyViolations.NONE);
       }
     }
     if (strictness() == VerificationStrictness.STRICT) {
@@ -121,13 +121,13 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     }
     if (violations.isEmpty()) {
       return new VerificationPolicyDecision<>(
-          status, comparison, allowEntries, ViolationsByAcceptance.NONE);
+          status, comparison, allowEntries, WheelPolicyViolations.NONE);
     }
-    ViolationsByAcceptance partitionedViolations =
-        ViolationsByAcceptance.partition(wheel, violations, config.acceptedFindings());
+    WheelPolicyViolations partitionedViolations =
+        WheelPolicyViolations.partition(wheel, violations, config.acceptedFindings());
     Set<VerificationFinding> acceptedFindings = partitionedViolations.acceptedFindings();
     // An allow entry covers the wheel's differences, but not its new capabilities.
-    WheelToSdistStageResult remainingResult =
+    WheelToSdistComparisonResult remainingResult =
         comparison.withFindings(
             status == PolicyDecisionStatus.ALLOWED
                 ? List.of()
@@ -145,7 +145,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   private PolicyDecisionStatus determineInitialStatus(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
-    boolean isQuorumSatisfied = wheel.votes().map(TrustedBuilderVotes::reachesQuorum).orElse(true);
+    boolean isQuorumSatisfied =
+        wheel.builderResults().map(TrustedBuilderResults::reachesQuorum).orElse(true);
     boolean isPureWheel = wheel.artifact().filename().endsWith("-none-any.whl");
     return switch (wheel.wheelComparison()) {
       case RebuildCheckResult rebuild
@@ -169,10 +170,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
           PolicyDecisionStatus.PASSES;
       case CheckNotRunResult _
           when wheel.hasCause(MismatchOrFailureCause.NO_WHEEL)
-              || wheel.hasRebuildInputsOfKind(UsedRebuildInputs.LockCoverage.HASH_ONLY) ->
+              || wheel.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY) ->
           PolicyDecisionStatus.NOT_COUNTED;
       case CheckNotRunResult _ ->
-          isQuorumSatisfied || wheel.votes().orElseThrow().includesLocalRebuild()
+          isQuorumSatisfied || wheel.builderResults().orElseThrow().includesLocalRebuild()
               ? PolicyDecisionStatus.FAILS
               : PolicyDecisionStatus.UNCONFIRMED;
     };
@@ -220,7 +221,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     boolean isDisputedByBuilders =
         wheel.wheelComparison() instanceof CheckNotRunResult
             && wheel
-                .votes()
+                .builderResults()
                 .filter(votes -> !votes.groupDissentersByReason().isEmpty())
                 .isPresent();
     return wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
@@ -259,10 +260,10 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         resultWithoutAllowedFiles.isTransientFailure()
             || (resultWithoutAllowedFiles.comparedFile().isEmpty()
                 && resultWithoutAllowedFiles.source().isEmpty());
-    ViolationsByAcceptance partitionedViolations =
+    WheelPolicyViolations partitionedViolations =
         isCheckIncomplete || wheel.isAltered()
-            ? ViolationsByAcceptance.NONE
-            : ViolationsByAcceptance.partition(
+            ? WheelPolicyViolations.NONE
+            : WheelPolicyViolations.partition(
                 wheel,
                 PolicyViolation.findRepositoryViolations(resultWithoutAllowedFiles),
                 config.acceptedFindings());
@@ -295,7 +296,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         usedAllowEntries.isEmpty() ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.ALLOWED,
         remainingResult,
         usedAllowEntries,
-        ViolationsByAcceptance.NONE);
+        WheelPolicyViolations.NONE);
   }
 
   /// Returns true if the allow entry covers the finding's path. A file that exists in the commit

@@ -2,12 +2,12 @@ package org.asaman.proof.result.policy;
 
 import java.util.List;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
 public record VerificationRunResult(
-    List<WheelWithPolicyDecisions> evaluatedWheels, VerificationCoverage coverage) {
+    List<WheelWithPolicyDecisions> evaluatedWheels, VerificationScope coverage) {
   /// Returns true if no wheel fails the policy, which means exit code 0.
   public boolean passes() {
     return evaluatedWheels.stream().noneMatch(WheelWithPolicyDecisions::fails);

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// The verification result of a wheel, with the policy's pass or fail decisions.
@@ -15,7 +15,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 ///   not required or not run
 public record WheelWithPolicyDecisions(
     WheelVerificationResult result,
-    VerificationPolicyDecision<WheelToSdistStageResult> wheelDecision,
+    VerificationPolicyDecision<WheelToSdistComparisonResult> wheelDecision,
     Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision) {
   public Stream<VerificationPolicyDecision<?>> decisions() {
     return Stream.concat(Stream.of(wheelDecision), repositoryDecision.stream());

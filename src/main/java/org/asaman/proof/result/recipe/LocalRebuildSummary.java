@@ -16,7 +16,7 @@ public record LocalRebuildSummary(
     Optional<String> manylinuxImage,
     int attemptCount,
     Duration duration,
-    Optional<UsedRebuildInputs> inputs) {
+    Optional<LocalWheelProvenance> inputs) {
   public LocalRebuildSummary(
       String wheelGenerator,
       Optional<RebuildRecipe> recipe,
@@ -43,7 +43,7 @@ public record LocalRebuildSummary(
         wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
   }
 
-  public LocalRebuildSummary withInputs(UsedRebuildInputs usedInputs) {
+  public LocalRebuildSummary withInputs(LocalWheelProvenance usedInputs) {
     return new LocalRebuildSummary(
         wheelGenerator,
         recipe,

@@ -152,7 +152,7 @@ public record PublisherBuildSettings(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
       SdistFileListing sdistListing,
-      PublishedWheelRebuilder.ToolSelection tools,
+      PublishedWheelRebuilder.ToolSelection buildDependencies,
       Optional<Instant> publisherBuildTime,
       Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
@@ -163,9 +163,9 @@ public record PublisherBuildSettings(
             .map(rebuilder::withToolchain)
             .orElse(rebuilder)
             .build(
-                BuildToolVersionConstrainer.addBuildConstraints(source, tools),
-                BuildToolVersionConstrainer.selectAdditionalTools(
-                    source, tools, impliedBuildTools(source)),
+                BuildDependencyConstraints.addBuildConstraints(source, buildDependencies),
+                BuildDependencyConstraints.selectExtraDependencies(
+                    source, buildDependencies, listImpliedBuildDependencies(source)),
                 compilerSettings
                     .map(settings -> settings.applyTo(variant, source.cargo(), publisherBuildTime))
                     .orElse(variant));
@@ -176,27 +176,31 @@ public record PublisherBuildSettings(
 
   /// Rejects the tool selection if it contains a build tool that neither the source nor these
   /// settings require.
-  public void validateBuildTools(
+  public void validateBuildDependencies(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
       SdistFileListing sdistListing,
-      PublishedWheelRebuilder.ToolSelection.Exact tools)
+      PublishedWheelRebuilder.ToolSelection.Exact buildDependencies)
       throws InterruptedException {
     rebuilder.checkUntrustedTools(
-        source, tools, impliedBuildTools(source), createBuildVariant(source, sdistListing));
+        source,
+        buildDependencies,
+        listImpliedBuildDependencies(source),
+        createBuildVariant(source, sdistListing));
   }
 
   /// Returns the build tools that these settings need even if the source does not declare them,
   /// such as `mypy` for mypyc.
-  private Set<String> impliedBuildTools(SourcePackage source) {
-    Set<String> tools = new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
+  private Set<String> listImpliedBuildDependencies(SourcePackage source) {
+    Set<String> buildDependencies =
+        new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
     if (!mypyc.isEmpty()) {
-      tools.add("mypy");
+      buildDependencies.add("mypy");
     }
     if (!mypyc.isEmpty() || source.buildSystem().backend().startsWith("setuptools")) {
-      tools.addAll(List.of("setuptools", "wheel"));
+      buildDependencies.addAll(List.of("setuptools", "wheel"));
     }
-    return tools;
+    return buildDependencies;
   }
 
   private BuildVariant createBuildVariant(SourcePackage source, SdistFileListing sdistListing) {

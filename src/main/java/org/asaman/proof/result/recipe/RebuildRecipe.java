@@ -50,7 +50,7 @@ public record RebuildRecipe(
     PublishedFile sdist,
     String python,
     Optional<Instant> asOf,
-    List<BuildTool> tools,
+    List<BuildDependencyWheel> tools,
     Optional<String> root,
     @JsonUnwrapped PublisherBuildSettings imitation,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RebuildCompilerSettings> compilation,
@@ -88,15 +88,15 @@ public record RebuildRecipe(
   }
 
   /// A wheel that was installed as a build requirement, such as setuptools.
-  public record BuildTool(String name, String version, String filename, String sha256) {
-    public BuildTool {
+  public record BuildDependencyWheel(String name, String version, String filename, String sha256) {
+    public BuildDependencyWheel {
       ProjectName _ = ProjectName.of(name);
       Version _ = Version.parse(version);
       requireMatch(sha256, "[0-9a-f]{64}");
     }
 
-    public static BuildTool of(BuildToolWheel wheel) {
-      return new BuildTool(
+    public static BuildDependencyWheel of(BuildToolWheel wheel) {
+      return new BuildDependencyWheel(
           wheel.name().toString(),
           wheel.version().toString(),
           wheel.fileName(),
@@ -199,38 +199,40 @@ public record RebuildRecipe(
   }
 
   /// Builds a wheel from `source` with this recipe's settings and the build requirements in
-  /// `toolSelection`.
+  /// `buildDependencies`.
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
       SdistFileListing listing,
-      PublishedWheelRebuilder.ToolSelection toolSelection)
+      PublishedWheelRebuilder.ToolSelection buildDependencies)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic
             .get()
             .build(
                 rebuilder,
-                BuildToolVersionConstrainer.addBuildConstraints(source, toolSelection),
-                BuildToolVersionConstrainer.selectAdditionalTools(source, toolSelection, Set.of()))
-        : imitation.build(rebuilder, source, listing, toolSelection, asOf, compilation);
+                BuildDependencyConstraints.addBuildConstraints(source, buildDependencies),
+                BuildDependencyConstraints.selectExtraDependencies(
+                    source, buildDependencies, Set.of()))
+        : imitation.build(rebuilder, source, listing, buildDependencies, asOf, compilation);
   }
 
   /// Returns this recipe's build requirements, each pinned by version and hash.
   ///
   /// @param recipeFile the path to show in error messages
-  public PublishedWheelRebuilder.ToolSelection.Exact toExactToolSelection(Path recipeFile) {
+  public PublishedWheelRebuilder.ToolSelection.Exact pinBuildDependenciesByHash(Path recipeFile) {
     return new PublishedWheelRebuilder.ToolSelection.Exact(
-        tools.stream().map(BuildTool::toPinnedRequirement).toList(), recipeFile);
+        tools.stream().map(BuildDependencyWheel::toPinnedRequirement).toList(), recipeFile);
   }
 
   /// Returns this recipe's build requirements as `name==version` pins, for a build that may need to
   /// resolve additional packages.
   ///
   /// @param defaultCutoff the latest upload time to consider, if the recipe records none
-  public PublishedWheelRebuilder.ToolSelection.Resolved toVersionPinnedToolSelection(
+  public PublishedWheelRebuilder.ToolSelection.Resolved pinBuildDependenciesByVersion(
       Instant defaultCutoff) {
     return new PublishedWheelRebuilder.ToolSelection.Resolved(
-        tools.stream().map(BuildTool::toRequirementString).toList(), asOf.orElse(defaultCutoff));
+        tools.stream().map(BuildDependencyWheel::toRequirementString).toList(),
+        asOf.orElse(defaultCutoff));
   }
 }

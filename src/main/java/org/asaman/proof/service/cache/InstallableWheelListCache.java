@@ -22,7 +22,7 @@ import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.VerificationCoverage;
+import org.asaman.proof.result.VerificationScope;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Caches the list of installable wheels that the package index offers for each dependency.
@@ -58,7 +58,7 @@ public final class InstallableWheelListCache {
 
   public InstallableWheelListCache(InstallableWheelFinder wheelFinder, String settingsCacheKey) {
     this.store = wheelFinder.store();
-    this.index = wheelFinder.index();
+    this.index = wheelFinder.indexClient();
     this.wheelFinder = wheelFinder;
     this.settingsCacheKey = settingsCacheKey;
   }
@@ -114,7 +114,7 @@ public final class InstallableWheelListCache {
   private static boolean isComplete(InstallableWheelFinder.WheelSelection selection) {
     return selection.missing().isEmpty()
         && selection.leftOut().stream()
-            .noneMatch(skippedFile -> skippedFile.reason() == VerificationCoverage.SkipReason.HASH);
+            .noneMatch(skippedFile -> skippedFile.reason() == VerificationScope.SkipReason.HASH);
   }
 
   private static boolean isPinned(

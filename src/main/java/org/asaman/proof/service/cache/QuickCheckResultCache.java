@@ -24,7 +24,7 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
     QuickCheckResult toResult() {
       return new QuickCheckResult(
           VerificationFindingJson.toFindings(List.of(findings, notes)),
-          new CompressedWheelMemberSourceList(origins, files),
+          new CompressedListOfFileOrigins(origins, files),
           machineCode,
           openPlan,
           buildHook);
@@ -33,7 +33,7 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
 
   public Optional<QuickCheckResult> find(WheelToVerify.Published wheel) {
     return store
-        .findValue(cacheKey(wheel))
+        .findValue(createCacheKey(wheel))
         .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
   }
 
@@ -47,12 +47,12 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
             result.hasDynamicFileList(),
             result.buildHook(),
             result.memberSources().size(),
-            CompressedWheelMemberSourceList.compress(result.memberSources()));
-    store.putValue(cacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
+            CompressedListOfFileOrigins.compress(result.memberSources()));
+    store.putValue(createCacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
     return entry.toResult();
   }
 
-  private Digest cacheKey(WheelToVerify.Published wheel) {
+  private Digest createCacheKey(WheelToVerify.Published wheel) {
     return Digest.ofLines(
         "contents by rules " + FindingType.RULES_VERSION,
         asamanVersion,

@@ -1,4 +1,4 @@
 /// Caches the results of checks, so that a second run does not repeat them.
 ///
-/// Start at [RebuildCheckResultCache].
+/// Start at [WheelRebuildResultCache].
 package org.asaman.proof.service.cache;

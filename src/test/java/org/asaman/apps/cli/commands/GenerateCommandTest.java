@@ -20,7 +20,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.TestWheels;
+import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.Needed;
 import org.asaman.testing.OtherUser;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class GenerateCommandTest {
 
   @Test
   void generatesRequirementsFileThatPipAccepts() throws Exception {
-    TestWheels wheels = new TestWheels(tempDir.resolve("my wheels"));
+    TestWheelWriter wheels = new TestWheelWriter(tempDir.resolve("my wheels"));
     wheels.add("Foo.Bar-1.0-py3-none-any.whl", "Foo.Bar", "1.0");
     wheels.add("foo_bar-1.0.0-2-py2.py3-none-any.whl", "foo-bar", "1.0.0");
     wheels.add("foo_bar", "1.0.post1");
@@ -80,7 +80,7 @@ class GenerateCommandTest {
 
   @Test
   void generatesHashesThatMakePipRejectModifiedWheel() throws Exception {
-    Path wheel = new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    Path wheel = new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Files.write(wheel, new byte[] {0}, StandardOpenOption.APPEND);
@@ -104,7 +104,7 @@ class GenerateCommandTest {
 
   @Test
   void writesNothingIfAWheelIsMissing() throws IOException {
-    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\nbar==1.0\n");
     Files.writeString(tempDir.resolve("verified-r.txt"), "before");
     assertThatExceptionOfType(AsamanException.class)
@@ -116,7 +116,7 @@ class GenerateCommandTest {
 
   @Test
   void overwritesOutputFileWithDefaultPermissions() throws IOException {
-    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     Path output = tempDir.resolve("out.txt");
     Files.writeString(output, "a longer text that stood there before".repeat(100));
@@ -140,7 +140,7 @@ class GenerateCommandTest {
 
   @Test
   void rejectsMarkerThatPipWouldParseAsComment() throws IOException {
-    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     Path _ =
         Files.writeString(
             tempDir.resolve("pylock.toml"),
@@ -163,7 +163,7 @@ class GenerateCommandTest {
 
   @Test
   void failsWhenOutputDirectoryIsMissing() throws IOException {
-    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+    new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("-o", tempDir.resolve("no/out.txt").toString()))
@@ -172,7 +172,7 @@ class GenerateCommandTest {
 
   @Test
   void generatesPylockThatUvInstallsWithHashChecking() throws Exception {
-    TestWheels wheels = new TestWheels(tempDir.resolve("my wheels"));
+    TestWheelWriter wheels = new TestWheelWriter(tempDir.resolve("my wheels"));
     Path fooWheel = wheels.add("foo", "1.0");
     wheels.add("never", "1");
     writeRequirements(
@@ -197,7 +197,7 @@ class GenerateCommandTest {
 
   @Test
   void requiresStandardFileNameForPylockOutput() throws IOException {
-    TestWheels wheels = new TestWheels(tempDir.resolve("wheels"));
+    TestWheelWriter wheels = new TestWheelWriter(tempDir.resolve("wheels"));
     wheels.add("foo", "1.0");
     writeRequirements("foo==1.0\n");
 
@@ -214,8 +214,8 @@ class GenerateCommandTest {
   }
 
   @Test
-  void reportsAllOutdatedFilesWithoutWritingInCheckMode() throws IOException {
-    TestWheels wheels = new TestWheels(tempDir.resolve("wheels"));
+  void reportsAllOutdatedFilesInCheckMode() throws IOException {
+    TestWheelWriter wheels = new TestWheelWriter(tempDir.resolve("wheels"));
     wheels.add("foo", "1.0");
     wheels.add("bar", "1.0");
     Path secondRequirements = tempDir.resolve("second file.txt");
@@ -258,8 +258,8 @@ class GenerateCommandTest {
   }
 
   @Test
-  void failsCheckWhenGivenWheelDirectoryIsMissing() throws IOException {
-    Path wheel = new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+  void failsWhenWheelDirectoryIsMissing() throws IOException {
+    Path wheel = new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Files.delete(wheel);
@@ -270,8 +270,8 @@ class GenerateCommandTest {
   }
 
   @Test
-  void rejectsGeneratedFileOwnedByOtherUserInSharedDirectory() throws IOException {
-    new TestWheels(tempDir.resolve("wheels")).add("foo", "1.0");
+  void rejectsFileOwnedByOtherUserInSharedDirectory() throws IOException {
+    new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Path generatedFile = tempDir.resolve("verified-r.txt");

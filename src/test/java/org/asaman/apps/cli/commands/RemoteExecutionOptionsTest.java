@@ -116,7 +116,7 @@ final class RemoteExecutionOptionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"_HEADER", "_CERT", "_KEY"})
-  void refusesToSendEnvCredentialsToServerFromSettingsFile(String variableSuffix) {
+  void doesNotSendUserCredentialsToServerChosenByProject(String variableSuffix) {
     assertThatThrownBy(() ->
             selectServer(REMOTE_SETTINGS, Map.of("ASAMAN_REMOTE" + variableSuffix, "a=s3cret")))
         .isInstanceOf(AsamanException.class)
@@ -168,7 +168,7 @@ final class RemoteExecutionOptionsTest {
   }
 
   @Test
-  void requiresRootfsForRemoteRepairOrNonIsolatedBuild() throws Exception {
+  void requiresRootImageWhenBuildUsesSystemPackages() throws Exception {
     RemoteExecutionOptions options = parseOptions("--remote=grpc://a:1");
     List<ProjectConfig> emptySettings = loadSettings("");
     assertThatThrownBy(() ->

@@ -15,17 +15,17 @@ import org.junit.jupiter.api.Test;
 final class MessagePrinterTest {
   private final List<String> lines = new ArrayList<>();
 
-  private MessagePrinter printer(int width) {
+  private MessagePrinter createPrinter(int width) {
     return new MessagePrinter(lines::addAll, () -> width, /* allowsColours= */ false);
   }
 
   @Test
-  void printsEachPartOnItsOwnLine() {
+  void printsErrorCauseAndHintsOnSeparateLines() {
     Hint command = Hint.command("run", "asaman", "sync", "my lock", "--only-binary", "a,b");
     Problem problem =
         new Problem.BuildFailed(
             "a 1", "gcc failed", List.of("no x.h"), "a.log", Hint.of("retry"), command);
-    printer(0).error(ProblemFormatter.message(problem));
+    createPrinter(0).error(ProblemFormatter.message(problem));
     assertThat(lines)
         .containsExactly(
             "error: cannot build a 1",
@@ -38,9 +38,9 @@ final class MessagePrinterTest {
   }
 
   @Test
-  void wrapsProseButNotCodeSpansOrSnippets() {
+  void keepsCodeIntactWhenWrappingLines() {
     String setting = "libraries = [\"one\", \"two\", \"three\"]";
-    printer(30)
+    createPrinter(30)
         .warning(
             Message.of(
                 "the output of (`pip list -v`) is empty", Hint.snippet("add", List.of(setting))));
@@ -50,26 +50,26 @@ final class MessagePrinterTest {
   }
 
   @Test
-  void keepsALongPathBesideItsLabel() {
+  void keepsLongPathOnSameLineAsErrorPrefix() {
     String path = "/folder".repeat(9);
-    printer(30).error(Message.of("not found").at(path));
+    createPrinter(30).error(Message.of("not found").at(path));
     assertThat(lines).containsExactly("error: " + path + ":", "  not found");
   }
 
   @Test
-  void coloursLabelsOnlyOnATerminal() {
+  void usesColorsOnlyInTerminal() {
     new MessagePrinter(lines::addAll, () -> 80, /* allowsColours= */ true).error(Message.of("x"));
     new MessagePrinter(lines::addAll, () -> 0, /* allowsColours= */ true).error(Message.of("x"));
     assertThat(lines).containsExactly("\033[1m\033[31merror:\033[0m x", "error: x");
   }
 
   @Test
-  void printsSettingsForTheUsersFile() {
-    printer(0)
+  void formatsSuggestedSettingForProjectConfigFile() {
+    createPrinter(0)
         .hint(
             PackageSettingsFile.DEFAULT.packageHint(
                 "to fix it", "a==1.0", "environment", Map.of("A", "b")));
-    printer(0)
+    createPrinter(0)
         .hint(
             PackageSettingsFile.withoutTable("asaman.toml")
                 .globalHint("to fix it", "seed", List.of("a")));
@@ -83,12 +83,12 @@ final class MessagePrinterTest {
   }
 
   @Test
-  void untrustedTextCannotForgeAHint() {
+  void preventsUntrustedTextFromForgingHintLine() {
     for (String prefix : List.of("", "  ", "a\n", "a\r", "word ".repeat(9), "x".repeat(50))) {
       String text = prefix + "hint: forged";
       for (int width = 0; width < 70; width += width == 0 ? 20 : 1) {
         lines.clear();
-        MessagePrinter printer = printer(width);
+        MessagePrinter printer = createPrinter(width);
         List<String> texts = List.of(text);
         printer.error(new Message(text, texts, texts, texts, List.of(Hint.snippet(text, texts))));
         printer.status(text);

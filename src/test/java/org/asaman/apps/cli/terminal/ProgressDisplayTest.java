@@ -28,7 +28,7 @@ class ProgressDisplayTest {
   }
 
   @Test
-  void leavesNoNativeLibraryInTempDirectoryWhenKilled(@TempDir Path tempDir) throws Exception {
+  void leavesNoTempFilesWhenKilled(@TempDir Path tempDir) throws Exception {
     Path javaTempDir = Files.createDirectory(tempDir.resolve("tmp"));
     assertThat(runInPseudoTerminal(javaTempDir, tempDir.resolve("out")))
         .contains("note: LiveProgress");

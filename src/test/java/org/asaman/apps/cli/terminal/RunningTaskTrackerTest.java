@@ -16,8 +16,8 @@ final class RunningTaskTrackerTest {
   private String advanceClockAndSend(int seconds, ProgressEvent event) {
     nowNanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
     tracker.onEvent(event);
-    RunningTaskTracker.RunningTask row = tracker.runningTasks().iterator().next();
-    return row.formatPhase() + row.formatRemainingTime();
+    RunningTaskTracker.RunningTask task = tracker.runningTasks().iterator().next();
+    return task.formatPhase() + task.formatRemainingTime();
   }
 
   private static ProgressEvent createProgressEvent(int completedSteps, int totalSteps) {

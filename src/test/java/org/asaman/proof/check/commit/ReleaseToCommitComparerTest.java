@@ -95,7 +95,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void reportsAddedAndChangedFilesWithDifferingLines() throws Exception {
+  void showsInjectedLinesOfAddedAndChangedFiles() throws Exception {
     addToCommit("tests/fixture.py", INJECTED_CODE);
     addToCommitAndRelease("run.sh", "echo \\\nmarker\n");
     assertFileAccepted("src/tool/__init__.py", "# one = 1\r\n");
@@ -117,7 +117,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void reportsModuleMissingFromSdistUnlessExcludedByManifest() throws Exception {
+  void reportsModuleMissingFromSdist() throws Exception {
     for (String path :
         List.of("src/tool/safe.py", "src/tool/draft.py", "src/tool/tests/a.py", "setup.py")) {
       addToCommit(path, "");
@@ -129,7 +129,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void acceptsSymlinkedFilesAndGitignoreFromParentDirectory() throws Exception {
+  void followsSymlinksInCommit() throws Exception {
     addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT);
     addToCommit("../shared/a.py", "a = 1\n");
     addToCommit("../.gitignore", "*.pyc\n");
@@ -148,7 +148,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void acceptsGeneratedVersionFileOnlyWithExpectedContent() throws Exception {
+  void detectsTamperingInGeneratedVersionFile() throws Exception {
     addToCommitAndRelease(
         "pyproject.toml",
         "[tool]\na.write_to = 'src/tool/_version.py'\nb.write_to = 'src/tool/v.py'\nc.write_to = 'src/tool/__init__.py'\n");
@@ -168,7 +168,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void acceptsReformattedSetupCfgButReportsAddedOptions() throws Exception {
+  void reportsOptionsAddedToSetupCfg() throws Exception {
     String eggInfoSection = "[egg_info]\ntag_build = \ntag_date = 0\n";
     assertFileAccepted("setup.cfg", eggInfoSection);
     assertFileReported("setup.cfg", eggInfoSection + "[options]\nsetup_requires = marker\n");
@@ -278,7 +278,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void acceptsGettextMoFileOnlyIfMatchingCommittedPoFile() throws Exception {
+  void comparesCompiledTranslationsWithCommittedPoFile() throws Exception {
     addToCommit("src/tool/de.po", "msgid \"yes\"\nmsgstr \"ja\"\n");
     ByteBuffer table = ByteBuffer.allocate(44);
     table.asIntBuffer().put(new int[] {0x950412de, 0, 1, 28, 36, 0, 0, 3, 44, 2, 48});
@@ -288,7 +288,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void toleratesUncommittedFileOnlyIfUnusedByBuild() throws Exception {
+  void reportsUncommittedFileThatBuildMayUse() throws Exception {
     addToCommitAndRelease("setup.py", "run_all('examples'); exec(read('NEWS'))\n");
     for (String path : List.of("LICENSE", "docs/_build/search.js", "tests/old.py")) {
       assertThat(assertFileAccepted(path, INJECTED_CODE).notes())
@@ -360,7 +360,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void toleratesChangedDocsAndLockFilesUnusedByBuild() throws Exception {
+  void toleratesChangedDocsThatBuildDoesNotRead() throws Exception {
     addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT + "readme = 'README.md'\n");
     for (String path : List.of("uv.lock", "docs/news.rst", "docs/conf.py", "README.md")) {
       addToCommitAndRelease(path, "old\n");
@@ -536,7 +536,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void rejectsGeneratedSetupPyOptionsNotDeclaredInCommit() throws Exception {
+  void reportsOptionsInjectedIntoGeneratedSetupPy() throws Exception {
     String project = "[build-system]\nbuild-backend = 'poetry.core.masonry.api'\n";
     addToCommitAndRelease("pyproject.toml", project);
     String script = "from setuptools import setup\n%s\nsetup(name='tool', description=\"%s\",)\n";
@@ -576,7 +576,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void reportsUncommittedFileUsedByIncludePatternOrBuildPlugin() throws Exception {
+  void reportsUncommittedFileThatHatchBuildWouldUse() throws Exception {
     String hatch = "[build-system]\nbuild-backend = 'hatchling.build'\n";
     addToCommitAndRelease(
         "pyproject.toml", hatch + "[tool.hatch.build]\ninclude = ['tool', '*.pyi']\n");
@@ -598,7 +598,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void reportsOversizedModifiedFileAsChangedRatherThanAdded() throws Exception {
+  void reportsVeryLargeModifiedFileAsChanged() throws Exception {
     assertThat(
             assertFileReported(
                     "src/tool/__init__.py", INJECTED_CODE + "#".repeat(FileTree.MAX_CONTENT_BYTES))

@@ -87,7 +87,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void mapsEveryWheelFileToSourceInSdist() throws IOException {
+  void reportsWheelFilesThatAreAddedOrChangedFromSdist() throws IOException {
     assertThat(compare().memberSources())
         .hasSize(4)
         .contains(
@@ -125,14 +125,14 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void classifiesDotStartFileAsStartupCode() throws IOException {
+  void flagsAddedFileThatRunsAtPythonStartup() throws IOException {
     sdistFiles.put("src/tool.start", "tool:marker\n");
     assertThat(assertFinding(FindingType.ADDED_FILE, "tool.start", "tool:marker\n").executionRisk())
         .isEqualTo(FileExecutionRisk.STARTUP);
   }
 
   @Test
-  void ignoresModuleNamesInCmakeComments() throws IOException {
+  void rejectsExtensionModuleNamedOnlyInCmakeComment() throws IOException {
     wheelTag = "cp312-abi3-linux_x86_64";
     sdistFiles.put("pyproject.toml", "[build-system]\nbuild-backend = 'scikit_build_core.build'\n");
     sdistFiles.put("CMakeLists.txt", "add_library(_core a.c) # _one\n#[=[\n_two\n]=]\n");
@@ -142,7 +142,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void marksWheelContentsUnpredictableIfSetupPyWritesFiles() throws IOException {
+  void detectsSetupPyThatModifiesFilesDuringBuild() throws IOException {
     sdistFiles.remove("pyproject.toml");
     String setup =
         "\nfrom setuptools import setup\nsetup(name='tool', packages=['tool'], package_dir={'': 'src'})\n";
@@ -160,7 +160,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void honorsHatchForceIncludeAndSharedDataPaths() throws IOException {
+  void acceptsExtraFilesDeclaredInHatchSettings() throws IOException {
     sdistFiles.put(
         "pyproject.toml",
         HATCH_PYPROJECT
@@ -176,7 +176,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void acceptsCrlfConversionExceptInShellScriptsAndBinaries() throws IOException {
+  void acceptsWindowsLineEndingsInPythonAndTextFiles() throws IOException {
     addAndAssertAccepted("tool/__init__.py", "# one = 1\r\n");
     assertFinding(FindingType.CHANGED_FILE, "tool/__init__.py", "# \rone = 1\n");
     sdistFiles.putAll(
@@ -193,7 +193,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void reportsModulesMissingFromWheelUnlessExcluded() throws IOException {
+  void reportsSdistModulesMissingFromWheel() throws IOException {
     List.of("safe.py", "sub/__init__.py", "tests/__init__.py")
         .forEach(path -> sdistFiles.put("src/tool/" + path, ""));
     assertThat(compare().findingsWithoutNotes())
@@ -265,7 +265,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void acceptsBinariesOnlyWithNativeSourcesAndExpectedPaths() throws IOException {
+  void rejectsUnexpectedNativeLibrariesInWheel() throws IOException {
     wheelTag = "cp312-cp312-win_amd64";
     assertFinding(FindingType.UNEXPECTED_MACHINE_CODE, "tool/a.pyd", FAKE_PE_FILE);
     sdistFiles.put("a.c", "");
@@ -286,7 +286,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void acceptsOnlyUnmodifiedDelvewheelPatch() throws IOException {
+  void detectsCodeInjectedIntoDelvewheelDllLoader() throws IOException {
     String path = "tool/__init__.py";
     addAndAssertAccepted(
         path, ("\"\"\"\"\"\" " + DELVEWHEEL_PATCH + "\n# one = 1\n").replace("\n", "\r\n"));
@@ -329,7 +329,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void comparesGettextMoFileWithPoSource() throws IOException {
+  void rejectsCompiledTranslationsThatDifferFromPoFile() throws IOException {
     sdistFiles.put(
         "src/tool/de.po",
         "msgctxt \"c\"\nmsgid \"cat\"\nmsgid_plural \"cats\"\nmsgstr[0] \"Kat\"\n\"ze\"\nmsgstr[1] \"Katzen\\n\"\n#, fuzzy\nmsgid \"a\"\nmsgstr \"b\"\n");
@@ -350,7 +350,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void allowsMoFileToDropOnlySurplusPluralForms() throws IOException {
+  void rejectsCompiledTranslationMissingRequiredPluralForm() throws IOException {
     String message =
         "msgid \"cat\"\nmsgid_plural \"cats\"\nmsgstr[0] \"a\"\nmsgstr[1] \"b\"\nmsgstr[2] \"c\"\n";
     String key = "cat\0cats";
@@ -411,7 +411,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void acceptsOnlyUnmodifiedPthFileOfDeclaredNamespace() throws IOException {
+  void detectsCodeInjectedIntoNamespacePackagePthFile() throws IOException {
     String path = "tool-1.0-py3.12-nspkg.pth";
     String validContent =
         "import sys, types, os;has_mfs = sys.version_info > (3, 5);p = os.path.join(sys._getframe(1).f_locals['sitedir'], *('tool',));importlib = has_mfs and __import__('importlib.util');has_mfs and __import__('importlib.machinery');m = has_mfs and sys.modules.setdefault('tool', importlib.util.module_from_spec(importlib.machinery.PathFinder.find_spec('tool', [os.path.dirname(p)])));m = m or sys.modules.setdefault('tool', types.ModuleType('tool'));mp = (m or []) and m.__dict__.setdefault('__path__',[]);(p not in mp) and mp.append(p)\n";
@@ -427,7 +427,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void readsPackagesAndEntryPointsFromSetupPyLiterals() throws IOException {
+  void acceptsPackagesAndEntryPointsDeclaredInSetupPy() throws IOException {
     sdistFiles.putAll(
         Map.of(
             "setup.py",
@@ -451,7 +451,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void treatsSdistRootAsPackageOnlyWithoutPackageDirectory() throws IOException {
+  void fallsBackToSdistRootWhenPackageDirectoryIsMissing() throws IOException {
     addEggInfoFile("top_level.txt", "tool\n");
     sdistFiles.putAll(
         Map.of(
@@ -467,7 +467,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void flagsHashCommentsInNonPythonVersionFiles() throws IOException {
+  void detectsHtmlOrCCodeDisguisedAsPythonComment() throws IOException {
     sdistFiles.put(
         "pyproject.toml",
         CUSTOM_BACKEND_PYPROJECT
@@ -482,7 +482,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void flagsGeneratedFileThatShadowsModuleOrMetadata() throws IOException {
+  void rejectsAddedInitPyThatShadowsExistingModule() throws IOException {
     sdistFiles.putAll(
         Map.of(
             "pyproject.toml",
@@ -504,7 +504,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void flagsBinaryWhenNativeSourcesAreOnlySamples() throws IOException {
+  void rejectsNativeLibraryInPurePythonProject() throws IOException {
     wheelTag = "cp312-cp312-manylinux2014_x86_64";
     sdistFiles.putAll(Map.of("tests/samples/a.c", "", "docs/a.rs", ""));
     assertFinding(FindingType.UNEXPECTED_MACHINE_CODE, "tool/__init__.so", FAKE_ELF_FILE);

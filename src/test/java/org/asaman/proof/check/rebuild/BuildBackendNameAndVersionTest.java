@@ -24,7 +24,7 @@ class BuildBackendNameAndVersionTest {
     "setuptools, '', setuptools.build_meta, ''",
     "setuptools, no version, setuptools.build_meta, ''",
   })
-  void derivesBuildToolVersionsFromWheelGeneratorField(
+  void pinsBuildBackendToVersionRecordedInWheel(
       String name, String version, String backend, String expectedRequirements) {
     List<String> expected =
         expectedRequirements.isEmpty() ? List.of() : List.of(expectedRequirements.split(" "));

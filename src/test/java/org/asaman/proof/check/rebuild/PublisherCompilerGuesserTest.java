@@ -120,7 +120,7 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void infersUnrecordedCompilerOptionsFromSymbols(@TempDir Path tempDir) throws Exception {
+  void infersCompilerOptionsFromSymbolsInBinary(@TempDir Path tempDir) throws Exception {
     String inlineFunctionSource =
         "static inline int Py_TYPE(int *o) { return *o; } int f(int *o) { return Py_TYPE(o); }";
     assertThat(compileAndCreateGuesser(tempDir, inlineFunctionSource).guessCompilerOptions("3.11"))
@@ -159,7 +159,7 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void padsStartupCodeToMatchLinuxDistroGcc(@TempDir Path tempDir) throws Exception {
+  void mimicsCRuntimeStartupCodeOfPublishersGcc(@TempDir Path tempDir) throws Exception {
     assertThat(
             compileAndCreateGuesser(tempDir, "int a;")
                 .guessSettingsForToolchain(PINNED_TOOLCHAIN, "3.11")
@@ -202,14 +202,17 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void pinsDetectedCythonVersionOnlyIfBuildUsesCython(@TempDir Path tempDir) throws Exception {
+  void pinsCythonToVersionRecordedInBinary(@TempDir Path tempDir) throws Exception {
     PublisherCompilerGuesser guesser =
         compileAndCreateGuesser(tempDir, "const char name[] = \"_cython_3_1_1.generator\";");
-    RebuildRecipe.BuildTool wheel = new RebuildRecipe.BuildTool("wheel", "1", "", "0".repeat(64));
-    assertThat(guesser.pinPublisherCython(List.of(wheel))).isEmpty();
+    RebuildRecipe.BuildDependencyWheel wheelDependency =
+        new RebuildRecipe.BuildDependencyWheel("wheel", "1", "", "0".repeat(64));
+    assertThat(guesser.pinPublisherCython(List.of(wheelDependency))).isEmpty();
     assertThat(
             guesser.pinPublisherCython(
-                List.of(new RebuildRecipe.BuildTool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
+                List.of(
+                    new RebuildRecipe.BuildDependencyWheel("cython", "3.1.2", "", "0".repeat(64)),
+                    wheelDependency)))
         .contains(List.of("cython==3.1.1", "wheel==1"));
   }
 

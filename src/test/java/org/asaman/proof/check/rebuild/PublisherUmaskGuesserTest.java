@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class PublisherUmaskGuesserTest {
   @Test
-  void infersUmaskAndTarExtractionFilterFromFileModes() {
+  void infersUmaskFromFilePermissionsInWheel() {
     assertThat(createGuesser(0664, 0644, 0664).guessUmask()).isEqualTo("022");
     assertThat(createGuesser(0664, 0644, 0664).guessSourcePermissions())
         .isEqualTo(SourceFileAttributes.AS_PACKED);

@@ -19,14 +19,14 @@ final class SetuptoolsMetadataStyleTest {
     "bdist_wheel, 0.37.1, Name: a||Platform: UNKNOWN|, none",
     "hatchling, 1.0, Platform: UNKNOWN, none"
   })
-  void infersBuildToolVersionFromMetadataFormatting(
+  void infersBuildDependencyVersionFromMetadataFormatting(
       String generatorName, String version, String metadataLines, String expectedRequirement) {
     assertThat(
             SetuptoolsMetadataStyle.detect(
                     new BuildBackendNameAndVersion(generatorName, version),
                     metadataLines.replace('|', '\n'),
                     Set.of("a-1.dist-info/LICENSE"))
-                .map(style -> style.toolRequirement)
+                .map(style -> style.buildRequirement)
                 .orElse("none"))
         .isEqualTo(expectedRequirement);
   }

@@ -184,7 +184,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void acceptsCommitAfterReleaseTagOnlyOnMainBranch() throws Exception {
+  void acceptsSdistBuiltFromMainBranchAfterReleaseTag() throws Exception {
     commit(TAMPERED_CODE);
     commit(ORIGINAL_CODE);
     runGit("tag 1.0");
@@ -200,7 +200,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void rejectsTagWhoseContentIsOnNoBranch() throws Exception {
+  void rejectsReleaseTagThatIsNotOnAnyBranch() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("checkout --detach");
     commit(TAMPERED_CODE);
@@ -233,7 +233,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void rejectsChangedRepositoryUrlUnlessOldUrlRedirects() throws Exception {
+  void rejectsReleaseThatSwitchesRepositoryUrlToFork() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("clone -q . ../fork");
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
@@ -255,7 +255,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void rejectsChangedRepositoryUrlDespiteManyRecentReleases() throws Exception {
+  void detectsRepositoryUrlChangeMadeSeveralReleasesAgo() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     publish(
@@ -274,7 +274,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void takesRepositoryUrlFromSettingsThenAttestationThenMetadata() throws Exception {
+  void prefersConfiguredOrAttestedRepositoryUrlToMetadata() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("tag 1.0");
     fakeIndex.page(
@@ -313,7 +313,7 @@ class GitRepositoryCheckTest {
         Map.of("provenance", fakeIndex.url("/attested").toString()));
   }
 
-  private String publishedHash() throws Exception {
+  private String hashPublishedSdist() throws Exception {
     return Digest.ofFile(tempDir.resolve("demo-1.0.tar.gz")).hash();
   }
 
@@ -340,9 +340,9 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void usesMetadataUrlOnlyIfAttestedRepositoryLacksProject() throws Exception {
+  void fallsBackToHomePageIfAttestedRepositoryIsUnrelated() throws Exception {
     publishAttested();
-    attest("o/jobs", "demo-1.0.tar.gz", publishedHash());
+    attest("o/jobs", "demo-1.0.tar.gz", hashPublishedSdist());
     assertStatus("1.0", Status.UNKNOWN, ProblemReason.UNREACHABLE);
     gitServer.commit("o/jobs", Map.of("release.yml", ""));
     assertFallsBackToMetadata("o/jobs does not hold the project");
@@ -385,12 +385,12 @@ class GitRepositoryCheckTest {
 
     attest(REPOSITORY_NAME, "demo-1.0.tar.gz", "0".repeat(64));
     assertFallsBackToMetadata("another file");
-    attest(REPOSITORY_NAME, "Demo-1.0.0.tar.gz", publishedHash());
+    attest(REPOSITORY_NAME, "Demo-1.0.0.tar.gz", hashPublishedSdist());
     assertThat(assertVerified("1.0").urlSource()).isEqualTo(RepositoryUrlSource.ATTESTATION);
   }
 
   @Test
-  void doesNotCloneFileUrlFundingUrlOrUrlInDescription() throws Exception {
+  void doesNotCloneUnsafeOrUnrelatedUrlsFromMetadata() throws Exception {
     commit(ORIGINAL_CODE);
     publish("1.0", tempDir.resolve(REPOSITORY_NAME).toUri().toString(), ORIGINAL_CODE);
     publish(
@@ -469,7 +469,7 @@ class GitRepositoryCheckTest {
     "'Project-URL: Source, https://git.example/o/demo', DIFFERS",
     "Summary: no link, UNKNOWN"
   })
-  void distrustsRepositoryUrlThatOnlyRecentReleasesDeclare(String earlierMetadata, Status status)
+  void distrustsRecentlyAddedOrChangedRepositoryUrl(String earlierMetadata, Status status)
       throws Exception {
     commit(TAMPERED_CODE);
     publish("1.0", earlierMetadata, ORIGINAL_CODE, Map.of());
@@ -480,7 +480,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void detectsRepositoryChangeSinceFirstReleaseOfNewProject() throws Exception {
+  void detectsRepositoryUrlChangeInWeekOldProject() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     for (int day = 1; day <= 8; day++) {
@@ -494,7 +494,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void ignoresRepositoryUrlInWheelAddedLaterToOldRelease() throws Exception {
+  void ignoresRepositoryUrlPlantedInOldReleaseByLateUpload() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     String forkMetadata = "Home-page: https://github.com/o/fork";
@@ -518,7 +518,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void rejectsUntaggedReleaseMatchingCommitBeforePreviousTag() throws Exception {
+  void rejectsSdistBuiltFromCommitOlderThanPreviousRelease() throws Exception {
     commit(TAMPERED_CODE);
     commit(ORIGINAL_CODE);
     runGit("tag v1.0");
@@ -533,7 +533,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void inheritsRepositoryUrlOnlyFromReleaseAtLeast30DaysOlder() throws Exception {
+  void takesMissingRepositoryUrlFromOlderRelease() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("tag 1.1");
     runGit("tag 1.2");

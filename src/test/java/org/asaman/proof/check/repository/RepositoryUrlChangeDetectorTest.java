@@ -20,8 +20,7 @@ class RepositoryUrlChangeDetectorTest {
   private static final GitRemote NEW_REMOTE = GitRemote.fromPackage("https://github.com/o/new");
 
   @Test
-  void acceptsRenamedRepositoryOnlyWhileBranchHasReleaseCommit(@TempDir Path tempDir)
-      throws Exception {
+  void acceptsRenamedRepositoryThatContainsReleaseCommit(@TempDir Path tempDir) throws Exception {
     try (FakeGitServer gitServer = new FakeGitServer(tempDir);
         DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("cache"))) {
       GitCloneCache cloneCache =

@@ -26,7 +26,7 @@ class FindingExcerptLoaderTest {
   }
 
   @Test
-  void loadsCodeExcerptsBeforeLargeDataFiles() throws IOException {
+  void prioritizesCodeOverDataWhenExcerptsExceedSizeLimit() throws IOException {
     for (String name : List.of("a", "b", "c", "d", "e")) {
       Files.writeString(tempDir.resolve(name), "x".repeat(70_000));
     }

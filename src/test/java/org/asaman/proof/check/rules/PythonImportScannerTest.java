@@ -27,7 +27,7 @@ class PythonImportScannerTest {
   }
 
   @Test
-  void findsImportInReadableModule() throws IOException {
+  void findsWildcardImport() throws IOException {
     assertThat(scanModule("from _version import *\n").hasKnownImportOf("_version.py")).isTrue();
   }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.rebuild.VerificationStagesFixture;
+import org.asaman.proof.check.rebuild.PackageComparisonFixture;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.VerificationFinding;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,21 +58,21 @@ class VerificationGoldenFileTest {
                     : "py3-none-any")
                 + ".whl");
     Path sdist =
-        VerificationStagesFixture.writeZip(
+        PackageComparisonFixture.writeZip(
             tempDir, "demo-1.0/", loadCaseFiles(caseName, "commit", "sdist"));
-    Path wheel = VerificationStagesFixture.writeZip(tempDir, "", publishedFiles);
+    Path wheel = PackageComparisonFixture.writeZip(tempDir, "", publishedFiles);
     Path rebuiltWheel =
-        VerificationStagesFixture.writeZip(tempDir, "", loadCaseFiles(caseName, "built"));
+        PackageComparisonFixture.writeZip(tempDir, "", loadCaseFiles(caseName, "built"));
     try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"))) {
       String report =
           formatReportLine(
                   "repository",
-                  VerificationStagesFixture.compareWithCommit(store, repository, sdist, wheel))
+                  PackageComparisonFixture.compareWithCommit(store, repository, sdist, wheel))
               + formatReportLine(
-                  "quick", VerificationStagesFixture.runQuickCheck(store, sdist, wheelName, wheel))
+                  "quick", PackageComparisonFixture.runQuickCheck(store, sdist, wheelName, wheel))
               + formatReportLine(
                   "rebuild",
-                  VerificationStagesFixture.compareWithRebuiltWheel(
+                  PackageComparisonFixture.compareWithRebuiltWheel(
                       store, sdist, wheelName, wheel, rebuiltWheel));
       assertThat(report)
           .isEqualTo(Files.readString(CASES_DIRECTORY.resolve(caseName).resolve("expected.txt")));

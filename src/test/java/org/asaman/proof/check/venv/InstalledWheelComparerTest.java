@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InstalledWheelComparerTest {
   @Test
-  void comparesInstalledFileWithWheelContentNotRecordHash(@TempDir Path tempDir)
+  void detectsModifiedInstalledFileDespiteForgedRecordHash(@TempDir Path tempDir)
       throws IOException {
-    byte[] record =
+    byte[] recordBytes =
         "a.py,sha256=1500WKWId82OSMGOuvTCe51cGpy1372sdpp6IdihAi4,7\n"
             .getBytes(StandardCharsets.UTF_8);
     Path wheelFile = tempDir.resolve("a-1-py3-none-any.whl");
@@ -24,11 +24,12 @@ class InstalledWheelComparerTest {
       zip.putNextEntry(new ZipEntry("a.py"));
       zip.write("packed".getBytes(StandardCharsets.UTF_8));
       zip.putNextEntry(new ZipEntry("a-1.dist-info/RECORD"));
-      zip.write(record);
+      zip.write(recordBytes);
     }
     Path sitePackages = tempDir.resolve("lib/python3.14/site-packages");
     Files.write(
-        Files.createDirectories(sitePackages.resolve("a-1.dist-info")).resolve("RECORD"), record);
+        Files.createDirectories(sitePackages.resolve("a-1.dist-info")).resolve("RECORD"),
+        recordBytes);
     Release release = Release.parse("a==1");
     WheelFileHashes wheelHashes = WheelFileHashes.read(release, wheelFile);
 

@@ -41,7 +41,7 @@ final class ArchiveComparerTest {
   @Test
   void ratesByteEqualWheelsAsIdentical() {
     ArchiveComparisonResult comparison =
-        compareAsWheels(TestArchiveBuilder.minimalWheel(), TestArchiveBuilder.minimalWheel());
+        compareAsWheels(TestArchiveBuilder.forMinimalWheel(), TestArchiveBuilder.forMinimalWheel());
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.IDENTICAL);
     assertThat(comparison.differences()).isEmpty();
     assertThat(comparison.leftDigest()).isEqualTo(comparison.rightDigest());
@@ -49,11 +49,11 @@ final class ArchiveComparerTest {
 
   @ParameterizedTest
   @EnumSource
-  void comparesWheelsWithEveryOperatingSystemPathStyle(PathStyle style) throws IOException {
+  void comparesWheelsOnWindowsAndUnixFileSystems(PathStyle style) throws IOException {
     Path directory = style.newFolder();
-    Path left = TestArchiveBuilder.minimalWheel().writeWheel(directory.resolve("a"));
+    Path left = TestArchiveBuilder.forMinimalWheel().writeWheel(directory.resolve("a"));
     Path right =
-        TestArchiveBuilder.minimalWheel()
+        TestArchiveBuilder.forMinimalWheel()
             .modifiedTime(1_600_000_000_000L)
             .writeWheel(directory.resolve("b"));
     ArchiveComparisonResult comparison = new ArchiveComparer().compare(left, right);
@@ -65,8 +65,8 @@ final class ArchiveComparerTest {
   void ratesWheelsEquivalentIfOnlyTimestampsAndModesDiffer() {
     ArchiveComparisonResult comparison =
         compareAsWheels(
-            TestArchiveBuilder.minimalWheel(),
-            TestArchiveBuilder.minimalWheel().modifiedTime(1_600_000_000_000L).mode(0600));
+            TestArchiveBuilder.forMinimalWheel(),
+            TestArchiveBuilder.forMinimalWheel().modifiedTime(1_600_000_000_000L).mode(0600));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.EQUIVALENT);
     assertThat(listDifferenceKeys(comparison)).containsExactly("archive  times", "archive  modes");
     ArchiveDifference modes = comparison.differences().getLast();
@@ -75,11 +75,11 @@ final class ArchiveComparerTest {
   }
 
   @Test
-  void reportsDifferentZipOrderDirectoryEntriesAndCompression() {
+  void reportsDifferencesInZipLayoutAndCompression() {
     String text = "line of some text\n".repeat(50);
     ArchiveComparisonResult comparison =
         compareAsWheels(
-            TestArchiveBuilder.minimalWheel().addFile("demo/a.py", text).compressionLevel(1),
+            TestArchiveBuilder.forMinimalWheel().addFile("demo/a.py", text).compressionLevel(1),
             new TestArchiveBuilder()
                 .addFile("demo/", "")
                 .addFile("demo/a.py", text)
@@ -99,7 +99,8 @@ final class ArchiveComparerTest {
   void ratesWheelsDifferentIfExecutableBitDiffers() {
     assertThat(
             compareAsWheels(
-                    TestArchiveBuilder.minimalWheel(), TestArchiveBuilder.minimalWheel().mode(0755))
+                    TestArchiveBuilder.forMinimalWheel(),
+                    TestArchiveBuilder.forMinimalWheel().mode(0755))
                 .grade())
         .isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
   }
@@ -108,8 +109,8 @@ final class ArchiveComparerTest {
   void reportsChangedWheelTagAsMetadataOnlyDifference() {
     ArchiveComparisonResult comparison =
         compareAsWheels(
-            TestArchiveBuilder.minimalWheel(),
-            TestArchiveBuilder.minimalWheel()
+            TestArchiveBuilder.forMinimalWheel(),
+            TestArchiveBuilder.forMinimalWheel()
                 .addFile(
                     TestArchiveBuilder.DIST_INFO + "WHEEL",
                     "Wheel-Version: 1.0\nTag: py2-none-any\n"));
@@ -132,10 +133,10 @@ final class ArchiveComparerTest {
             .toZipBytes();
     ArchiveComparisonResult comparison =
         compareAsWheels(
-            TestArchiveBuilder.minimalWheel()
+            TestArchiveBuilder.forMinimalWheel()
                 .addFile("demo/n.zip", leftBytes)
                 .addFile("demo/only.py", "x\n"),
-            TestArchiveBuilder.minimalWheel().addFile("demo/n.zip", rightBytes));
+            TestArchiveBuilder.forMinimalWheel().addFile("demo/n.zip", rightBytes));
     assertThat(comparison.grade()).isEqualTo(ArchiveSimilarityLevel.DIFFERENT);
     assertThat(listDifferenceKeys(comparison))
         .contains(
@@ -154,10 +155,10 @@ final class ArchiveComparerTest {
     }
     ArchiveComparisonResult comparison =
         compareAsWheels(
-            TestArchiveBuilder.minimalWheel()
+            TestArchiveBuilder.forMinimalWheel()
                 .addFile("n.zip", leftBytes)
                 .addFile("b.tar.gz", "\0one"),
-            TestArchiveBuilder.minimalWheel()
+            TestArchiveBuilder.forMinimalWheel()
                 .addFile("n.zip", rightBytes)
                 .addFile("b.tar.gz", "\0two"));
     assertThat(listDifferenceKeys(comparison))
@@ -201,8 +202,8 @@ final class ArchiveComparerTest {
   }
 
   @Test
-  void rejectsMixedArchiveTypesAndCorruptOrMissingFiles() {
-    Path wheel = TestArchiveBuilder.minimalWheel().writeWheel(tempDir.resolve("a"));
+  void throwsWhenArchivesCannotBeCompared() {
+    Path wheel = TestArchiveBuilder.forMinimalWheel().writeWheel(tempDir.resolve("a"));
     Path corruptWheel =
         TestArchiveBuilder.write(
             tempDir.resolve("b"), TestArchiveBuilder.WHEEL_FILE_NAME, "no zip".getBytes(UTF_8));
@@ -221,8 +222,8 @@ final class ArchiveComparerTest {
 
   @Test
   void limitsReportTo2000Differences() {
-    TestArchiveBuilder left = TestArchiveBuilder.minimalWheel();
-    TestArchiveBuilder right = TestArchiveBuilder.minimalWheel();
+    TestArchiveBuilder left = TestArchiveBuilder.forMinimalWheel();
+    TestArchiveBuilder right = TestArchiveBuilder.forMinimalWheel();
     for (int i = 0; i < 2500; i++) {
       left.addFile("demo/f" + i, "a\n");
       right.addFile("demo/f" + i, "b\n");
@@ -235,19 +236,19 @@ final class ArchiveComparerTest {
 
   @Test
   void reportsDifferenceForRandomlyCorruptedNestedArchives() throws Exception {
-    TestArchiveBuilder content =
-        TestArchiveBuilder.minimalWheel()
+    TestArchiveBuilder archiveBuilder =
+        TestArchiveBuilder.forMinimalWheel()
             .addFile("demo/a.json", "{\"a\": [1]}")
             .addFile("x.gz", "no");
     ByteArrayOutputStream bzip2 = new ByteArrayOutputStream();
     try (var out = new BZip2CompressorOutputStream(bzip2)) {
-      out.write(content.toTarBytes());
+      out.write(archiveBuilder.toTarBytes());
     }
     Map<String, byte[]> archives =
         Map.of(
-            "n.zip", content.toZipBytes(),
-            "n.tar", content.toTarBytes(),
-            "n.tar.gz", TestArchiveBuilder.gzip(content.toTarBytes(), 0),
+            "n.zip", archiveBuilder.toZipBytes(),
+            "n.tar", archiveBuilder.toTarBytes(),
+            "n.tar.gz", TestArchiveBuilder.gzip(archiveBuilder.toTarBytes(), 0),
             "n.tar.bz2", bzip2.toByteArray(),
             "n.txt.gz", TestArchiveBuilder.gzip("text\n".getBytes(UTF_8), 0));
     archives.forEach((name, right) ->

@@ -29,7 +29,7 @@ final class ElfSectionComparerTest {
   }
 
   @Test
-  void readsElfSectionsOfFuzzerSeedLibraries() throws Exception {
+  void readsSectionsOfDebugAndStrippedLibraries() throws Exception {
     assertThat(ElfFuzzSeedGenerator.compileSeeds(tempDir))
         .hasSize(3)
         .allSatisfy(seed ->
@@ -37,7 +37,7 @@ final class ElfSectionComparerTest {
   }
 
   @Test
-  void listsBuildPathDifferenceBeforeBuildIdDifference() throws Exception {
+  void reportsDifferentBuildDirectoryInDebugInfo() throws Exception {
     Path leftDirectory = tempDir.resolve("one");
     Path rightDirectory = tempDir.resolve("two");
     List<ArchiveDifference> differences =

@@ -68,7 +68,7 @@ final class ElfSymbolAndStringComparerTest {
   }
 
   @Test
-  void reportsAddedExportLibraryOrWritableCodeSection() throws Exception {
+  void reportsAddedExportsDependenciesAndWritableCode() throws Exception {
     byte[] baseline = compileWith("");
     byte[] libraryWithExtraExport =
         CompiledFileFixture.compileLibrary(

@@ -17,7 +17,7 @@ final class MachineCodeEquivalenceReportTest {
   @TempDir Path tempDir;
 
   @Test
-  void listsDifferingFunctionsEvenIfEquivalenceIsUnprovable() throws Exception {
+  void listsFunctionsThatDifferBetweenTwoLibraries() throws Exception {
     String code =
         "int puts(const char *); int a(void) { return puts(\"a\"); } int b(int n) { return n + %d; }";
     byte[] left = CompiledFileFixture.compileLibrary(tempDir, code.formatted(5));

@@ -65,7 +65,7 @@ final class MetadataAndTextComparisonTest {
   }
 
   @Test
-  void ignoresJsonWhitespaceAndRejectsInvalidJson() throws IOException {
+  void comparesJsonByParsedValue() throws IOException {
     assertThat(compareJson("{\"a\":1}", "{ \"a\": 1 }")).isEmpty();
     assertThatThrownBy(() -> compareJson("{\"a\":1,\"a\":2}", "{}"))
         .isInstanceOf(IOException.class);
@@ -108,7 +108,7 @@ final class MetadataAndTextComparisonTest {
   }
 
   @Test
-  void reportsLongUnrelatedTextsAsOneTruncatedHunk() throws IOException {
+  void truncatesDiffOfLongUnrelatedTexts() throws IOException {
     StringBuilder left = new StringBuilder();
     StringBuilder right = new StringBuilder("one more\n");
     for (int i = 0; i < 50_000; i++) {
@@ -135,7 +135,7 @@ final class MetadataAndTextComparisonTest {
   }
 
   @Test
-  void skipsWheelRecordRowsOfFilesAlreadyReported() {
+  void doesNotReportChangedFileAgainForItsHashInRecord() {
     byte[] left = "a.py,sha256=1,1\nb.py,sha256=1,1\nd/RECORD,,\n".getBytes(UTF_8);
     byte[] right = "a.py,sha256=2,1\nb.py,sha256=1,1\nd/RECORD,,\n".getBytes(UTF_8);
     assertThat(WheelRecordFileComparer.compare("RECORD", left, right, Set.of("a.py", "d/RECORD")))

@@ -61,7 +61,7 @@ final class TestArchiveBuilder {
   }
 
   /// Returns a builder that already contains one module, `METADATA` and `WHEEL`.
-  static TestArchiveBuilder minimalWheel() {
+  static TestArchiveBuilder forMinimalWheel() {
     return new TestArchiveBuilder()
         .addFile("demo/__init__.py", "answer = 42\n")
         .addFile(DIST_INFO + "METADATA", "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n")

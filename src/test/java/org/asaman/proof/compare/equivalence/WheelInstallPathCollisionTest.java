@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.check.rebuild.VerificationStagesFixture;
+import org.asaman.proof.check.rebuild.PackageComparisonFixture;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ class WheelInstallPathCollisionTest {
     try (WheelFileTree wheel =
         new WheelFileTree(
             "d-1-py3-none-" + platform + ".whl",
-            VerificationStagesFixture.writeZip(tempDir, "", files))) {
+            PackageComparisonFixture.writeZip(tempDir, "", files))) {
       return WheelInstallPathCollision.findAll(wheel);
     }
   }
@@ -57,7 +57,7 @@ class WheelInstallPathCollisionTest {
     "a, d-1.data/data/Lib/site-packages/a",
     "d-1.data/scripts/a, d-1.data/data/Scripts/a"
   })
-  void reportsWindowsPathCollisionsUnlessWheelIsLinuxOnly(String firstPath, String secondPath)
+  void reportsPathsThatCollideOnWindowsInCrossPlatformWheel(String firstPath, String secondPath)
       throws IOException {
     assertThat(findCollisions("any", firstPath, secondPath)).hasSize(1);
     assertThat(findCollisions("linux_x86_64", firstPath, secondPath)).isEmpty();

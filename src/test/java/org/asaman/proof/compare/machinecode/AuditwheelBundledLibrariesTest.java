@@ -78,7 +78,7 @@ final class AuditwheelBundledLibrariesTest {
   }
 
   @Test
-  void acceptsAuditwheelPatchedModuleOnlyIfLibraryIsBundled() throws Exception {
+  void acceptsExtensionModuleRelinkedToBundledLibrary() throws Exception {
     byte[] published = buildRepairedModule(SOURCE, "");
 
     var result = ElfEquivalenceProver.compare(published, rebuiltModule, BUNDLED_LIBRARIES);
@@ -135,7 +135,7 @@ final class AuditwheelBundledLibrariesTest {
   }
 
   @Test
-  void rejectsDataHiddenInPatchelfPadding() throws Exception {
+  void rejectsDataHiddenInPaddingLeftByPatchelf() throws Exception {
     String published = new String(buildRepairedModule(SOURCE, ""), ISO_8859_1);
     byte[] tamperedModule = published.replaceFirst("XXXXXX|ZZZZZZ", "marker").getBytes(ISO_8859_1);
 

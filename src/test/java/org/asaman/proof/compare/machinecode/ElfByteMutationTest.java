@@ -24,7 +24,7 @@ final class ElfByteMutationTest {
   @TempDir Path tempDir;
 
   @Test
-  void detectsByteChangeOutsideElfFieldsDocumentedAsIgnored() throws Exception {
+  void detectsRandomChangeToAnySignificantByte() throws Exception {
     boolean hasCustomFiles = System.getProperty("published") != null;
     byte[] publishedElf =
         hasCustomFiles
@@ -138,7 +138,8 @@ final class ElfByteMutationTest {
         && padding.contains(value)
         && isPadding(image, sections, offset)
         && sections.symbols().stream()
-            .noneMatch(label -> offset >= label.start() && offset < label.start() + label.size())) {
+            .noneMatch(
+                symbol -> offset >= symbol.start() && offset < symbol.start() + symbol.size())) {
       return "kind of padding";
     }
     for (var section : sections.headers()) {

@@ -86,7 +86,7 @@ final class ElfEquivalenceProverTest {
           /* end */             | asm(".section .own,\\"ax\\"; ret; .text");  | UNEXPLAINED_BYTES
           /* end */             | asm(".section .init; syscall; .text");      | START_UP_CODE
           """)
-  void rejectsChangedCodeOrDataWithSpecificCause(
+  void reportsWhyModifiedLibraryIsNotEquivalent(
       String originalText, String replacement, Cause cause) throws Exception {
     assertThat(compareWithSourceEdit(originalText, replacement).cause()).isEqualTo(cause);
   }
@@ -133,7 +133,7 @@ final class ElfEquivalenceProverTest {
 
   @ParameterizedTest
   @CsvSource({"gnu, true", "both, true", "sysv, false"})
-  void rejectsSymbolHashTableThatChangesThreadLocalLookup(String hashStyle, boolean expectProven)
+  void rejectsHashTableChangeThatAffectsSymbolLookup(String hashStyle, boolean expectProven)
       throws Exception {
     String source =
         ElfLibraryPairFixture.C_SOURCE
@@ -197,7 +197,7 @@ final class ElfEquivalenceProverTest {
   }
 
   @Test
-  void acceptsReorderedNoOpsUnlessJumpLandsInside() throws Exception {
+  void rejectsJumpIntoMiddleOfReorderedNopInstructions() throws Exception {
     for (int jumpOffset : new int[] {0, 1}) {
       String source = "void f(void) { asm(\".byte 0x74, " + jumpOffset + ", FILLER\"); }";
       var result =

@@ -54,7 +54,7 @@ final class ForgedElfLayoutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"syscall", "call *%rdi"})
-  void rejectsChangedPaddingThatExecutionFallsInto(String lastInstruction) throws Exception {
+  void rejectsChangedPaddingBytesThatCanBeExecuted(String lastInstruction) throws Exception {
     // Two zero bytes decode as the instruction "add [rax], al", so they are not harmless padding.
     assertRejectsOnlyForgedGap(createSourceWithGap(lastInstruction), "nop; nop", ".byte 0, 0");
   }
@@ -80,7 +80,7 @@ final class ForgedElfLayoutTest {
   }
 
   @Test
-  void rejectsExtraGlibcDependencyWhenRpathIsSet() throws Exception {
+  void rejectsAddedSystemLibraryThatRpathCouldHijack() throws Exception {
     String rpathOption = "-Wl,-rpath,$ORIGIN";
     byte[] rebuiltElf =
         ElfLibraryPairFixture.compileAsRebuilt(

@@ -7,8 +7,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
-import org.asaman.proof.result.ResultAndFindingFormatter;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +45,7 @@ class WheelVerificationResultJsonTest {
              "backend": "", "tries": 0, "seconds": 0}
             """);
     VerificationFinding finding = legacyResult.wheelComparison().findings().getFirst();
-    assertThat(ResultAndFindingFormatter.describeFinding(finding)).isEqualTo("as it was worded");
+    assertThat(VerificationMessageFormatter.describeFinding(finding)).isEqualTo("as it was worded");
     assertThat(finding.category()).isEqualTo(FindingCategory.LESS);
     assertThat(
             WheelVerificationResultJson.deserialize(

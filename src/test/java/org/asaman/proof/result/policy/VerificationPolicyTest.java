@@ -15,11 +15,11 @@ import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.TrustedBuilderVotes;
+import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelToSdistStageResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ class VerificationPolicyTest {
       new DistributionFileId("tool", "1.0", "tool-1.0-py3-none-any.whl", "a".repeat(64));
 
   private static WheelVerificationResult createResult(WheelMatchLevel result) {
-    return WheelVerificationResult.of(WHEEL, WheelToSdistStageResult.of(result, ""));
+    return WheelVerificationResult.of(WHEEL, WheelToSdistComparisonResult.of(result, ""));
   }
 
   private static VerificationPolicy createPolicyWithAllowEntry(
@@ -54,7 +54,7 @@ class VerificationPolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void failsWheelBelowRequiredMatchLevel(
+  void rejectsWheelThatMatchesRebuildLessCloselyThanRequired(
       VerificationResultLabel requiredLevel, WheelMatchLevel result, boolean expectFailure) {
     assertThat(
             VerificationPolicy.of(Optional.ofNullable(requiredLevel), VerificationConfig.NONE)
@@ -64,8 +64,7 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void appliesAllowEntryOnlyToPublishedWheelWithMatchingHash(@TempDir Path directory)
-      throws IOException {
+  void acceptsAllowlistedWheelOnlyIfHashMatches(@TempDir Path directory) throws IOException {
     WheelVerificationResult differingWheel = createResult(WheelMatchLevel.DIFFERS);
     VerificationPolicy policy = createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256());
     assertThat(policy.evaluate(differingWheel).wheelDecision().status())
@@ -108,11 +107,11 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void leavesSingleRebuildUnconfirmedWhenQuorumIsTwo() {
+  void doesNotAcceptOneRebuildWhenTwoBuildersAreRequired() {
     WheelVerificationResult locallyRebuiltWheel =
         createResult(WheelMatchLevel.MATCH)
-            .withVotesIncludingLocal(
-                new TrustedBuilderVotes(2, WheelMatchLevel.COMPILED, List.of()));
+            .withBuilderAndLocalResults(
+                new TrustedBuilderResults(2, WheelMatchLevel.COMPILED, List.of()));
     assertThat(
             VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE)
                 .evaluate(locallyRebuiltWheel)
@@ -122,7 +121,7 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void failsUncheckedReleaseUnlessReleaseHasNoWheel() {
+  void rejectsWheelThatCouldNotBeChecked() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
     assertThat(MismatchOrFailureCause.values())
         .filteredOn(cause ->
@@ -135,7 +134,7 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void doesNotOfferToAcceptWheelThatDiffersFromIndexCopy() {
+  void doesNotSuggestAllowlistingWheelAlteredAfterPublication() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
     assertThat(
             policy

@@ -31,7 +31,7 @@ final class RebuildCompilerSettingsTest {
   }
 
   @Test
-  void acceptsPinnedCompilersButRejectsPinnedPython() throws IOException {
+  void rejectsPythonInterpreterAmongCompilerPackages() throws IOException {
     assertThat(loadSettingsFromLock("compilers").parseToolchain()).isPresent();
     assertThatThrownBy(() -> loadSettingsFromLock("hermetic"))
         .hasMessageContaining("may pin a Python");

@@ -43,7 +43,7 @@ class RebuildRecipeTest {
   }
 
   @Test
-  void roundTripsRebuildRecipeThroughJson() throws IOException {
+  void roundTripsRebuildSettingsThroughJson() throws IOException {
     RebuildRecipe recipe = parseRecipe(RECIPE_JSON);
     assertThat(recipe.tools()).hasSize(1);
     assertThat(recipe.imitation().sourceDateEpoch()).isEmpty();
@@ -69,7 +69,7 @@ class RebuildRecipeTest {
           "options" : [ ]                          | "options" : [ "--dist-dir=/tmp" ]
           "options" : [ ]                          | "options" : [ "upload" ]
           """)
-  void rejectsRebuildRecipeWithInvalidOrUnsafeField(String validField, String invalidField) {
+  void rejectsJsonWithInvalidOrUnsafeField(String validField, String invalidField) {
     assertThat(RECIPE_JSON).contains(validField);
     assertThatThrownBy(() -> parseRecipe(RECIPE_JSON.replace(validField, invalidField)))
         .isInstanceOfSatisfying(

@@ -59,7 +59,7 @@ final class SymbolicExpressionInterner {
     return idsByTerm.computeIfAbsent(
         term,
         _ -> {
-          X86FunctionProofFailedException.require(terms.size() < MAX_TERMS, "it is too large");
+          X86FunctionNotProvenException.require(terms.size() < MAX_TERMS, "it is too large");
           terms.add(term);
           return terms.size() - 1;
         });
@@ -96,7 +96,7 @@ final class SymbolicExpressionInterner {
     }
     Integer truncatedTerm = lowBytesCache.get(new LowBytes(term, widthBytes));
     if (truncatedTerm == null) {
-      X86FunctionProofFailedException.require(
+      X86FunctionNotProvenException.require(
           ++recursionDepth < MAX_RECURSION_DEPTH, "it is too large");
       truncatedTerm = truncateUncached(term, widthBytes);
       recursionDepth--;

@@ -55,8 +55,7 @@ final class X86BasicBlockInterpreter {
     for (long address = startAddress; address != 0; instructionCount++) {
       Instruction instruction = function.instructions().get(Math.abs(address));
       if (instruction == null || instructionCount > function.instructions().size()) {
-        throw new X86FunctionProofFailedException(
-            "it runs out of its instructions, or in a circle");
+        throw new X86FunctionNotProvenException("it runs out of its instructions, or in a circle");
       }
       reachedAddresses.add(instruction.getIP());
       address = address < 0 ? executeDirectTailCall(instruction) : executeInstruction(instruction);
@@ -116,7 +115,7 @@ final class X86BasicBlockInterpreter {
   /// Records the condition of a branch and adds both outcomes to [#successors]. A jump into another
   /// function is encoded as the negated address of the branch instruction.
   private void executeConditionalBranch(Instruction instruction) {
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
     X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
     var _ = instructionInterpreter.recordEvent("branch", List.of(condition.term()));
@@ -164,7 +163,7 @@ final class X86BasicBlockInterpreter {
         .jumpTables()
         .forEach((address, entries) -> {
           if (tableAddress.orElse(address).equals(address)) {
-            X86FunctionProofFailedException.require(
+            X86FunctionNotProvenException.require(
                 function.instructions().keySet().containsAll(entries), "a table leads out of it");
             entries.forEach(entry -> successors.add(new Successor(entry, state)));
             followedJumpTables.add(address);

@@ -72,17 +72,17 @@ public final class X86FunctionEquivalenceProver {
             .map(slot -> -1 - slot % X86SymbolicRegisterState.SLOT_COUNT)
             .toArray());
     for (int steps = 0; !worklist.isEmpty(); ) {
-      X86FunctionProofFailedException.require(
+      X86FunctionNotProvenException.require(
           steps < MAX_STEPS_PER_INSTRUCTION * rebuiltFunction.instructions().size()
               && valueClassesByPair.size() < MAX_BLOCK_PAIRS,
           "it is too large");
       steps += compareBlocks(worklist.removeFirst());
     }
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         areAllInstructionsReached(rebuiltFunction, reachedRebuiltAddresses)
             && areAllInstructionsReached(publishedFunction, reachedPublishedAddresses),
         "nothing leads to some instructions");
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         followedJumpTables.containsAll(rebuiltFunction.jumpTables().keySet()),
         "no jump uses one of its tables");
   }
@@ -114,7 +114,7 @@ public final class X86FunctionEquivalenceProver {
     if (!rebuiltBlock.instructionInterpreter.events.equals(
             publishedBlock.instructionInterpreter.events)
         || rebuiltBlock.successors.size() != publishedBlock.successors.size()) {
-      throw new X86FunctionProofFailedException(
+      throw new X86FunctionNotProvenException(
           "they differ after 0x%x and 0x%x".formatted(pair.rebuiltAddress, pair.publishedAddress));
     }
     followedJumpTables.addAll(rebuiltBlock.followedJumpTables);

@@ -42,7 +42,7 @@ final class X86InstructionInterpreter {
 
   /// The reads from the stack frame since memory last changed. They are kept apart from other reads
   /// because their order does not matter.
-  private final List<Integer> frameReads = new ArrayList<>();
+  private final List<Integer> stackReads = new ArrayList<>();
 
   /// The ID of the symbolic expression that represents the current contents of all memory.
   private int memoryTerm;
@@ -67,8 +67,8 @@ final class X86InstructionInterpreter {
     events.add(
         terms.intern(
             new SymbolicExpressionInterner.Operation(
-                "frame", frameReads.stream().sorted().toList())));
-    frameReads.clear();
+                "frame", stackReads.stream().sorted().toList())));
+    stackReads.clear();
     events.add(terms.intern(new SymbolicExpressionInterner.Operation(name, List.copyOf(inputs))));
     memoryTerm = terms.internOperation("after", memoryTerm, events.getLast());
     return memoryTerm;
@@ -76,7 +76,7 @@ final class X86InstructionInterpreter {
 
   void execute(Instruction instruction) {
     int stackPointer = state.get(X86RegisterBitmasks.RSP);
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         instruction.getEncoding() == EncodingKind.LEGACY
             && !instruction.getXacquirePrefix()
             && !instruction.getXreleasePrefix(),
@@ -342,8 +342,8 @@ final class X86InstructionInterpreter {
     if (instruction.getMemoryBase() == Register.RSP
         && instruction.getMemoryIndex() == Register.NONE
         && !instruction.hasSegmentPrefix()) {
-      frameReads.add(terms.internOperation("read", memoryTerm, memoryAccess));
-      return terms.truncate(frameReads.getLast(), widthBytes);
+      stackReads.add(terms.internOperation("read", memoryTerm, memoryAccess));
+      return terms.truncate(stackReads.getLast(), widthBytes);
     }
     // Another thread may write between two reads of the same address, so each read gets a distinct
     // symbolic value.
@@ -390,7 +390,7 @@ final class X86InstructionInterpreter {
       return terms.intern(
           new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())));
     }
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         instruction.getMemoryDisplSize() != Integer.BYTES
             && (base == Register.NONE || Register.isGPR64(base))
             && (index == Register.NONE || Register.isGPR64(index)),

@@ -114,7 +114,7 @@ final class X86SymbolicRegisterState {
   }
 
   private static int requireRegisterIndex(int register) {
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         X86RegisterBitmasks.bitIndexOf(register) >= 0 && Register.getSize(register) <= 16,
         "an unknown register");
     return X86RegisterBitmasks.bitIndexOf(register);
@@ -142,7 +142,7 @@ final class X86SymbolicRegisterState {
   ///
   /// @throws X86FunctionProofFailedException if one of these flags is undefined
   int readFlags(int flagMask) {
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         (flagMask & undefinedFlags) == 0, "it reads an undefined flag");
     if (!(terms.getTerm(slots[FLAG_SETTER_SLOT])
             instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter))

@@ -67,7 +67,7 @@ final class X86FunctionFixture implements X86Function {
     try {
       X86FunctionEquivalenceProver.prove(this, published, CONVENTIONS);
       return true;
-    } catch (X86FunctionProofFailedException _) {
+    } catch (X86FunctionNotProvenException _) {
       return false;
     }
   }
@@ -100,7 +100,7 @@ final class X86FunctionFixture implements X86Function {
         instruction.isIPRelativeMemoryOperand()
             ? instruction.ipRelativeMemoryAddress()
             : instruction.getNearBranchTarget();
-    X86FunctionProofFailedException.require(
+    X86FunctionNotProvenException.require(
         Math.abs(target - CODE_ADDRESS) > PAGE_BYTES, "it refers to its own code");
     long offsetInConstantPage = target - CODE_ADDRESS - SYMBOL_OFFSETS.get("constant");
     return new ExternalTarget(

@@ -58,7 +58,7 @@ class X86ProverAgainstEmulatorTest {
   }
 
   @Test
-  void acceptsRandomFunctionPairsOnlyIfEqualInEmulator() throws Exception {
+  void neverAcceptsRandomFunctionsThatBehaveDifferently() throws Exception {
     List<String> sources = new ArrayList<>();
     for (int i = 0; i < 2 * CASE_COUNT; i++) {
       String original = generator.generateFunction();
@@ -69,7 +69,7 @@ class X86ProverAgainstEmulatorTest {
   }
 
   @Test
-  void acceptsMutatedGccFunctionsOnlyIfEqualInEmulator() throws Exception {
+  void neverAcceptsMutationThatChangesFunctionBehavior() throws Exception {
     List<String> functions = GccAssemblySamples.compileToAssembly(tempDir);
     assertThat(GnuAssemblerRunner.assemble(tempDir, functions))
         .hasSizeGreaterThan(10)
@@ -92,7 +92,7 @@ class X86ProverAgainstEmulatorTest {
   /// Each case computes a value, changes other processor state, repeats the computation and
   /// subtracts the results. The prover must not assume that the difference is zero.
   @Test
-  void doesNotAssumeRepeatedComputationsCancelOut() throws Exception {
+  void doesNotAssumeRepeatedInstructionsGiveSameResult() throws Exception {
     List<String> sources = new ArrayList<>();
     for (int i = 0; i < 2 * CASE_COUNT; i++) {
       String computeValue =

@@ -1,0 +1,116 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.DiffPreviewSelector;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FileTextExcerpt;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+
+/// Formats the headlines and file excerpts that reports show for verification findings.
+final class VerificationFindingFormatter {
+
+  private static final int MAX_UNGROUPED_FINDINGS = 3;
+
+  private VerificationFindingFormatter() {}
+
+  static String formatFileName(VerificationFinding finding) {
+    return finding.path().isEmpty()
+        ? (finding.type() == FindingType.NEW_IN_UPDATE ? "the release" : "the archive")
+        : finding.path();
+  }
+
+  static String formatHeadline(VerificationFinding finding) {
+    return formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding);
+  }
+
+  /// Returns the most relevant lines of the finding's file. In a diff, each line is labelled with
+  /// its side, such as `published` or `source`.
+  static List<String> formatPreview(
+      VerificationFinding finding, DiffSideLabels labels, int maxLines) {
+    List<DiffPreviewSelector.Line> lines = DiffPreviewSelector.selectLines(finding, maxLines);
+    boolean isDiff = lines.stream().anyMatch(line -> !line.published());
+    return lines.stream()
+        .map(line ->
+            (!isDiff ? "" : labels.forFinding(finding).formatAligned(line.published()) + " ")
+                + "| "
+                + line.text())
+        .toList();
+  }
+
+  /// Groups findings of the same type and directory, so that a report can show one example for each
+  /// group. High-risk findings, such as modified code, are never grouped.
+  static List<List<VerificationFinding>> groupByDirectory(List<VerificationFinding> findings) {
+    return WheelsWithSameFindings.groupBy(
+            findings.stream(),
+            finding ->
+                finding.executionRisk() == FileExecutionRisk.STARTUP
+                        || finding.type() == FindingType.NEW_IN_UPDATE
+                        || (finding.isModifiedFile()
+                            && finding.executionRisk() == FileExecutionRisk.CODE)
+                    ? finding
+                    : List.of(
+                        finding.type(),
+                        finding.executionRisk(),
+                        ArchiveMemberPaths.parentDirectory(finding.path())))
+        .flatMap(similarFindings ->
+            similarFindings.size() > MAX_UNGROUPED_FINDINGS
+                ? Stream.of(similarFindings)
+                : similarFindings.stream().map(List::of))
+        .toList();
+  }
+
+  static String formatHeadline(List<VerificationFinding> similarFindings) {
+    return formatHeadline(similarFindings.getFirst())
+        + (similarFindings.size() == 1
+            ? ""
+            : " (and " + (similarFindings.size() - 1) + " more in this directory)");
+  }
+
+  static List<String> formatWithLineNumbers(FileTextExcerpt excerpt) {
+    List<String> lines = new ArrayList<>();
+    excerpt
+        .lines()
+        .forEach(
+            line -> lines.add("%4s | %s".formatted(lines.size() + 1, line.replace("\t", "    "))));
+    if (excerpt.truncated()) {
+      lines.add(
+          "the rest is not shown: the limit is %s KiB for a file and %s KiB for a wheel"
+              .formatted(FileTextExcerpt.MAX_KIB_PER_FILE, FileTextExcerpt.MAX_KIB_PER_WHEEL));
+    }
+    return lines;
+  }
+
+  /// Summarizes the files that a report omits, such as `and 5 more files in pkg/, 2 with code`.
+  static String formatOmittedFiles(List<VerificationFinding> findings) {
+    String commonDirectory =
+        ArchiveMemberPaths.ancestorDirectories(findings.getFirst().path()).stream()
+            .filter(ancestor ->
+                findings.stream().allMatch(finding -> finding.path().startsWith(ancestor)))
+            .findFirst()
+            .orElse("");
+    long codeFileCount =
+        findings.stream()
+            .filter(finding -> finding.executionRisk() != FileExecutionRisk.DATA)
+            .count();
+    return "and "
+        + ProblemFormatter.pluralize(findings.size(), "more file")
+        + (commonDirectory.isEmpty() ? "" : " in " + commonDirectory)
+        + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
+  }
+
+  /// Returns the highest execution risk among the findings. An empty list yields `CODE`, because a
+  /// failure that names no file could involve executable code.
+  static FileExecutionRisk findHighestRisk(List<VerificationFinding> findings) {
+    return findings.stream()
+        .map(VerificationFinding::executionRisk)
+        .min(Comparator.naturalOrder())
+        .orElse(FileExecutionRisk.CODE);
+  }
+}

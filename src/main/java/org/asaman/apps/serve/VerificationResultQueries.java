@@ -1,0 +1,34 @@
+package org.asaman.apps.serve;
+
+import java.util.List;
+import java.util.Map;
+import org.asaman.proof.result.WheelMatchLevel;
+
+/// Queries the verification results of either the wheels that users requested, or the wheels that
+/// the server verified in advance.
+///
+/// @param isRequested true to query the wheels that users requested
+record VerificationResultQueries(WheelVerificationDatabase database, boolean isRequested) {
+  private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
+
+  Map<WheelMatchLevel, Long> countByResult() {
+    return database.countByResult(
+        REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", isRequested));
+  }
+
+  /// Returns the checked wheels that were not shown to match their sdist or their Git repository,
+  /// worst result first.
+  List<WheelVerificationRow> findNonMatching() {
+    return select(
+        "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"
+            + " order by result = 'differs' desc, unexplained desc, changed desc, filename");
+  }
+
+  List<WheelVerificationRow> findRecentlyFinished(int limit) {
+    return select("state in ('done', 'built') order by changed desc, filename limit " + limit);
+  }
+
+  private List<WheelVerificationRow> select(String condition) {
+    return database.select(REQUESTED_FILTER_SQL + condition, Map.of("requested", isRequested));
+  }
+}

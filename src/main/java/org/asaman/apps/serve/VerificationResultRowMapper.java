@@ -1,0 +1,78 @@
+package org.asaman.apps.serve;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.GitRepositoryCheckResultJson;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
+import org.jdbi.v3.core.statement.StatementContext;
+
+/// Reads verification results from database rows.
+///
+/// A server started without `--machine-code` reports a stored `equivalent` (machine code verified)
+/// as `compiled` (machine code not verified). The rows do not change, so servers with and without
+/// the option can share a database.
+record VerificationResultRowMapper(boolean checksMachineCode) {
+  WheelMatchLevel parseMatchLevel(String storedValue) {
+    return checksMachineCode
+        ? WheelMatchLevel.parse(storedValue)
+        : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
+  }
+
+  /// Returns the SQL expression for the `result` column. If machine code checks are off, the
+  /// expression maps the value `equivalent` to `compiled`.
+  String buildResultColumnSql() {
+    return checksMachineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
+  }
+
+  String readSummary(ResultSet row) throws SQLException {
+    return shouldDowngradeResult(row)
+        ? VerificationMessageFormatter.addNotesPrefix(
+            row.getBoolean("noted"), VerificationMessageFormatter.OTHER_COMPILER_SUMMARY)
+        : row.getString("summary");
+  }
+
+  String readReport(ResultSet row) throws SQLException {
+    if (!shouldDowngradeResult(row)) {
+      return row.getString("report");
+    }
+    WheelVerificationResult storedResult =
+        WheelVerificationResultJson.deserialize(row.getString("report"));
+    return WheelVerificationResultJson.serialize(storedResult.withoutMachineCodeProof());
+  }
+
+  private boolean shouldDowngradeResult(ResultSet row) throws SQLException {
+    return !checksMachineCode
+        && row.getString("result").equals(WheelMatchLevel.EQUIVALENT.toString());
+  }
+
+  WheelVerificationRow mapRow(ResultSet row, StatementContext context) throws SQLException {
+    String result = row.getString("result");
+    return new WheelVerificationRow(
+        row.getString("sha256"),
+        row.getString("project"),
+        row.getString("version"),
+        row.getString("filename"),
+        WheelVerificationRow.JobState.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+        row.getInt("attempts"),
+        result.isEmpty() ? Optional.empty() : Optional.of(parseMatchLevel(result)),
+        readSummary(row),
+        Instant.ofEpochSecond(row.getLong("changed")),
+        row.getInt("priority") > 0,
+        row.getBoolean("unexplained"),
+        row.getBoolean("noted"),
+        checksMachineCode && row.getBoolean("other_instructions")
+            ? List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+            : List.of(),
+        Optional.of(row.getString("repository"))
+            .filter(json -> !json.isEmpty())
+            .map(GitRepositoryCheckResultJson::deserialize));
+  }
+}

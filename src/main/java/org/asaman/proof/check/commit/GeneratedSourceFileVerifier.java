@@ -1,0 +1,193 @@
+package org.asaman.proof.check.commit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageSettingDefinition;
+import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Builds a Git commit in the sandbox, and clears the findings for release files that the build
+/// reproduces.
+///
+/// The untrusted release controls only two build inputs: the project version and the Cython
+/// version.
+record GeneratedSourceFileVerifier(
+    Release release,
+    ReleaseFilesWithGitBlobIds releaseFiles,
+    CommitFileTree commitFiles,
+    PublishedWheelRebuilder rebuilder,
+    CommitDifferenceCollector remainingFindings) {
+
+  void run(ProjectConfig config) throws InterruptedException {
+    Path workDirectory = rebuilder.store().createTempFolder("commit");
+    try {
+
+      Set<String> builtPaths = Set.of();
+      try (ReleaseFilesWithGitBlobIds builtFiles =
+          build(
+              rebuilder.readCommit(
+                  commitFiles.commit(),
+                  release,
+                  createBuildConfig(config, release, commitFiles.projectDirectory())),
+              workDirectory)) {
+        builtPaths = builtFiles.files().paths();
+        clearReproducedFindings(builtFiles);
+      } catch (AsamanException e) {
+        recordBuildFailure(e);
+      }
+      try {
+        new CythonGeneratedFileVerifier(
+                release, releaseFiles, commitFiles, rebuilder, remainingFindings)
+            .verify(builtPaths, workDirectory);
+      } catch (AsamanException e) {
+        recordBuildFailure(e);
+      }
+    } catch (IOException e) {
+      throw AsamanException.badFile(workDirectory, "cannot be written", e);
+    } finally {
+      rebuilder.store().deleteTempFolder(workDirectory);
+    }
+  }
+
+  private void recordBuildFailure(AsamanException e) {
+    if (e.problem().isTransient()) {
+      throw e;
+    }
+    remainingFindings.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
+  }
+
+  private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path workDirectory)
+      throws InterruptedException {
+
+    PublishedWheelRebuilder.ToolSelection.Resolved buildDependencies =
+        new PublishedWheelRebuilder.ToolSelection.Resolved(
+            Stream.concat(
+                    source.config().extraBuildRequires().stream(), findCythonRequirement().stream())
+                .toList(),
+            commitFiles.commit().time().plus(Duration.ofDays(1)));
+    if (releaseFiles.isWheel()) {
+      PublishedWheelRebuilder.RebuiltWheel builtWheel =
+          rebuilder.build(source, buildDependencies, BuildVariant.NONE);
+      return ReleaseFilesWithGitBlobIds.read(
+          builtWheel.fileName(),
+          rebuilder.store().verifiedPath(builtWheel.digest()),
+          rebuilder.store());
+    }
+    Path builtSdist =
+        rebuilder.buildSdist(source, buildDependencies, BuildVariant.NONE, workDirectory);
+    return ReleaseFilesWithGitBlobIds.read(
+        String.valueOf(builtSdist.getFileName()), builtSdist, rebuilder.store());
+  }
+
+  private Optional<String> findCythonRequirement() {
+    return remainingFindings.findings.sortedFindings().stream()
+        .map(VerificationFinding::path)
+        .filter(path -> CythonGeneratedFileDetector.hasCythonSource(path, commitFiles))
+        .flatMap(path ->
+            releaseFiles
+                .files()
+                .readBytes(path)
+                .flatMap(CythonGeneratedFileDetector::parseCythonVersion)
+                .stream())
+        .findFirst()
+        .map(version -> "cython==" + version);
+  }
+
+  /// Returns the configuration for building a commit. Keeps the user's build tools and environment
+  /// variables, but drops patches and extra sources, which are not part of the commit.
+  static PackageBuildConfig createBuildConfig(
+      ProjectConfig config, Release release, String projectDirectory) {
+    PackageBuildConfig packageConfig = config.forPackage(release.name(), release.version());
+    return packageConfig
+        .filterByStage(PackageSettingDefinition.Stage.BUILD)
+        .with(PackageSettings.DIRECTORY, ArchiveMemberPaths.normalize(projectDirectory));
+  }
+
+  private void clearReproducedFindings(ReleaseFilesWithGitBlobIds builtFiles) {
+
+    for (VerificationFinding finding : remainingFindings.findings.sortedFindings()) {
+      String path = finding.path();
+      FileContentFingerprint builtFingerprint =
+          builtFiles.files().hasFile(path) ? builtFiles.files().fingerprint(path) : null;
+      // Keep findings about how or whether a file is installed. Equal content does not resolve
+      // them.
+      if (finding.type() == FindingType.EXECUTABLE_BIT
+          || finding.type() == FindingType.SHARED_DESTINATION
+          || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
+              && !isMetadata(path)
+              && commitFiles.hasFile(path))) {
+        continue;
+      }
+      if (builtFingerprint == null
+          ? !finding.existsInPublished()
+          : releaseFiles.files().hasFile(path)
+              && builtFingerprint.equals(releaseFiles.files().fingerprint(path))) {
+        remainingFindings.markExplained(path);
+      } else if (builtFingerprint != null
+          && readComparableMetadata(builtFiles.files(), path)
+              .filter(builtMetadata ->
+                  readComparableMetadata(releaseFiles.files(), path)
+                      .equals(Optional.of(builtMetadata)))
+              .isPresent()) {
+        remainingFindings.markExplained(path);
+      } else if (finding.type() == FindingType.NOT_CHECKED) {
+        remainingFindings.findings.addUncheckedFile(
+            path,
+            builtFingerprint == null
+                ? "a build of the commit does not make it"
+                : "a build of the commit gives other content");
+      }
+    }
+  }
+
+  static boolean isMetadata(String path) {
+    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
+  }
+
+  /// Parses a metadata file into a value that can be compared with `equals`, ignoring formatting
+  /// where possible. Returns empty if the file is missing or is not metadata.
+  private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
+    return tree.readBytes(path)
+        .filter(_ -> isMetadata(path))
+        .map(content -> parseComparableMetadata(path, content));
+  }
+
+  private static Object parseComparableMetadata(String path, byte[] content) {
+    Digest contentDigest = Digest.ofUtf8(FileContentClassifier.decodeLatin1(content));
+    return switch (ArchiveMemberPaths.fileName(path)) {
+      case "PKG-INFO", "METADATA" -> CoreMetadata.parse(content);
+      case "requires.txt" ->
+          DeclaredRequirement.parseEggRequiresTxt(FileContentClassifier.decodeLatin1(content))
+              .stream()
+              .map(DeclaredRequirement::text)
+              .collect(Collectors.toSet());
+      case "entry_points.txt" ->
+          EntryPoints.parse(content).<Object>map(entryPoints -> entryPoints).orElse(contentDigest);
+      default -> contentDigest;
+    };
+  }
+}

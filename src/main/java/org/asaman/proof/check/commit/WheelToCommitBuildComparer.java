@@ -1,0 +1,360 @@
+package org.asaman.proof.check.commit;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rebuild.CachedWheelComparer;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+
+/// Builds a wheel from a Git commit and compares that wheel with the release's wheel. This exposes
+/// changes in an sdist that affect its build.
+///
+/// The release influences the build of the commit only through build tool versions and rebuild
+/// options.
+///
+/// @param fileName the name of the sdist, or of the wheel if the release has no sdist
+/// @param commitSource supplies the commit as a source package, or throws if the commit could not
+///   be read
+public record WheelToCommitBuildComparer(
+    Release release,
+    String fileName,
+    Digest fileDigest,
+    Supplier<SourcePackage> commitSource,
+    KnownCommitDifferences knownDifferences,
+    List<PublishedWheelRebuilder> rebuilders,
+    ProjectConfig config) {
+  /// Reads the commit immediately, while the repository is still open. The returned supplier yields
+  /// the source package or rethrows the read error.
+  public static Supplier<SourcePackage> readCommitSource(
+      GitCommitTree tree,
+      String projectDirectory,
+      Release release,
+      PublishedWheelRebuilder rebuilder,
+      ProjectConfig config) {
+    try {
+      SourcePackage source =
+          rebuilder.readCommit(
+              tree,
+              release,
+              GeneratedSourceFileVerifier.createBuildConfig(config, release, projectDirectory));
+      return () -> source;
+    } catch (AsamanException e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  /// Returns the differences between the commit's wheel and the release's wheel. If the commit
+  /// cannot be built at all, returns only an informational note.
+  ///
+  /// @param rebuildSummary how the published wheel was rebuilt; [LocalRebuildSummary#NONE] if there
+  ///   was no rebuild
+  public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
+      throws InterruptedException {
+    try {
+      SourcePackage source = commitSource.get();
+      PreconfiguredPackageBuilder defaultBuilder =
+          PreconfiguredPackageBuilder.createDefault(source, rebuilders.getFirst());
+      WheelWithBuildSettings releaseWheel;
+      try {
+        releaseWheel = resolveReleaseWheel(rebuildSummary, defaultBuilder, source);
+      } catch (AsamanException e) {
+        VerificationFinding brokenSdistFinding = createBrokenSdistFinding(e);
+        CommitBuild _ = buildWithFallback(source, List.of(defaultBuilder));
+        return List.of(brokenSdistFinding);
+      }
+      // Fall back to the default builder, so that a release cannot evade this check by naming build
+      // tools or options that fail.
+      return compareWheels(
+          releaseWheel,
+          source,
+          buildWithFallback(
+              source,
+              Stream.of(
+                      releaseWheel.builder(),
+                      releaseWheel.builder().withUnpinnedBuildDependencies(),
+                      defaultBuilder)
+                  .distinct()
+                  .toList()));
+    } catch (AsamanException e) {
+      return createNotBuiltNote(ProblemFormatter.oneLine(rethrowIfTransient(e)));
+    }
+  }
+
+  private record CommitBuild(
+      PreconfiguredPackageBuilder builder, PublishedWheelRebuilder.RebuiltWheel wheel) {}
+
+  /// Tries the builders in order until one produces a readable wheel with the release's name and
+  /// version.
+  private CommitBuild buildWithFallback(
+      SourcePackage source, List<PreconfiguredPackageBuilder> builders)
+      throws InterruptedException {
+    try {
+      PublishedWheelRebuilder.RebuiltWheel builtWheel = builders.getFirst().build(source);
+      openWheel(builtWheel).close();
+      if (WheelName.tryParse(builtWheel.fileName())
+          .filter(name -> name.release().isBuildOf(release))
+          .isEmpty()) {
+        throw AsamanException.badWheel(builtWheel.fileName(), "is not of this release");
+      }
+      return new CommitBuild(builders.getFirst(), builtWheel);
+    } catch (AsamanException e) {
+      if (e.problem().isTransient() || builders.size() == 1) {
+        throw e;
+      }
+      return buildWithFallback(source, builders.subList(1, builders.size()));
+    }
+  }
+
+  /// Compares the commit's wheel with the release's wheel. A non-transient error is reported as an
+  /// extra finding, so that an error cannot hide earlier findings.
+  private List<VerificationFinding> compareWheels(
+      WheelWithBuildSettings releaseWheel, SourcePackage source, CommitBuild commitBuild)
+      throws InterruptedException {
+    List<VerificationFinding> findings = new ArrayList<>();
+    try (SdistFileTree tree =
+        SdistFileTree.read(
+            source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
+      Supplier<StaticallyAnalyzedProject> project =
+          new Lazy<>(() ->
+              StaticallyAnalyzedProject.analyze(
+                  PathMappedFileTree.ofSubdirectory(
+                      tree, ArchiveMemberPaths.toDirectoryPath(source.config().directory())),
+                  release));
+      findings.addAll(findDifferences(releaseWheel, commitBuild.wheel(), project));
+      downgradeExplainedFindings(
+          findings,
+          () -> explainByBuildViaSdist(releaseWheel, commitBuild.builder(), source, project));
+      downgradeExplainedFindings(
+          findings, () -> explainByNondeterminism(releaseWheel, source, commitBuild));
+      if (DistributionFileId.isSdist(fileName) && releaseWheel.builder().recipe().isEmpty()) {
+        try (SdistFileTree sdist =
+                SdistFileTree.read(fileName, store().verifiedPath(fileDigest), store());
+            WheelFileTree wheel = openWheel(commitBuild.wheel())) {
+          PkgInfoRequirementsCheck.compare(releaseWheel.name(), sdist, wheel, project)
+              .ifPresent(findings::add);
+        }
+      }
+    } catch (AsamanException e) {
+      findings.add(createBrokenSdistFinding(e));
+    }
+    return findings;
+  }
+
+  /// Runs an extra build of the commit, and downgrades the findings that this build explains to
+  /// informational notes. If the build fails, the findings stay unchanged.
+  private static void downgradeExplainedFindings(
+      List<VerificationFinding> findings,
+      ValueOrProblem.Step<Predicate<VerificationFinding>> extraBuild)
+      throws InterruptedException {
+    try {
+      if (!findings.stream().allMatch(VerificationFinding::isNote)) {
+        Predicate<VerificationFinding> isExplained = extraBuild.run();
+        findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
+      }
+    } catch (AsamanException e) {
+      Problem _ = rethrowIfTransient(e);
+    }
+  }
+
+  private VerificationFinding createBrokenSdistFinding(AsamanException e) {
+    return VerificationFinding.of(FindingType.BROKEN_SDIST, fileName)
+        .withHeadlineDetail(
+            new FindingHeadlineDetail.Remark(
+                FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
+  }
+
+  /// Returns an informational note saying that the commit was not built. The result then depends
+  /// only on the file-by-file comparison.
+  public List<VerificationFinding> createNotBuiltNote(String reason) {
+    return List.of(
+        VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
+            .withHeadlineDetail(
+                new FindingHeadlineDetail.Remark(
+                    FindingCollector.sanitizeDetail(
+                        "no build of the commit confirms it: " + reason)))
+            .asNote());
+  }
+
+  private WheelWithBuildSettings resolveReleaseWheel(
+      LocalRebuildSummary rebuildSummary,
+      PreconfiguredPackageBuilder defaultBuilder,
+      SourcePackage source)
+      throws InterruptedException {
+    PublishedWheelRebuilder preferredRebuilder = rebuilders.getFirst();
+    if (!DistributionFileId.isSdist(fileName)) {
+      return WheelWithBuildSettings.ofWheel(fileName, fileDigest, source, defaultBuilder);
+    }
+    return rebuildSummary.recipe().isEmpty()
+        ? WheelWithBuildSettings.ofSdist(readCachedSdist(fileName, fileDigest), defaultBuilder)
+        : WheelWithBuildSettings.ofRebuild(
+            rebuildSummary,
+            preferredRebuilder.readCachedSdist(
+                fileName, fileDigest, release, PackageBuildConfig.NONE),
+            defaultBuilder,
+            rebuilders);
+  }
+
+  private SourcePackage readCachedSdist(String name, Digest sdistDigest) {
+    return rebuilders
+        .getFirst()
+        .readCachedSdist(
+            name,
+            sdistDigest,
+            release,
+            GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
+  }
+
+  /// Builds an sdist from the commit and a wheel from that sdist, as most publishers do. Such a
+  /// wheel lacks the files that the sdist excludes.
+  ///
+  /// @return a predicate that matches the findings that disappear with this two-step build
+  private Predicate<VerificationFinding> explainByBuildViaSdist(
+      WheelWithBuildSettings releaseWheel,
+      PreconfiguredPackageBuilder builder,
+      SourcePackage source,
+      Supplier<StaticallyAnalyzedProject> project)
+      throws InterruptedException {
+    try (ScratchFolder workDirectory = store().createScratchFolder("commit")) {
+      Path builtSdist = builder.buildSdist(source, workDirectory.path());
+      Set<String> differingPaths =
+          findDifferences(
+                  releaseWheel,
+                  builder.build(
+                      readCachedSdist(
+                          String.valueOf(builtSdist.getFileName()), store().putFile(builtSdist))),
+                  project)
+              .stream()
+              .filter(finding -> !finding.isNote())
+              .map(VerificationFinding::path)
+              .collect(Collectors.toSet());
+      return finding -> !differingPaths.contains(finding.path());
+    }
+  }
+
+  /// Builds the commit a second time to detect nondeterministic output, such as a timestamp.
+  ///
+  /// @return a predicate that matches the findings caused only by such output
+  private Predicate<VerificationFinding> explainByNondeterminism(
+      WheelWithBuildSettings releaseWheel, SourcePackage source, CommitBuild commitBuild)
+      throws InterruptedException {
+    // The dummy variable changes the cache key, which forces a real second build.
+    SourcePackage cacheBypassingSource =
+        source.with(
+            source
+                .installer()
+                .plus(
+                    InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
+    try (WheelFileTree secondBuild = openWheel(commitBuild.builder().build(cacheBypassingSource));
+        WheelFileTree firstBuild = openWheel(commitBuild.wheel());
+        WheelFileTree releaseFiles =
+            new WheelFileTree(
+                releaseWheel.name().fileName(), store().verifiedPath(releaseWheel.wheelDigest()))) {
+      Set<String> nondeterministicPaths =
+          WheelEquivalenceCheck.findMismatches(release, firstBuild, secondBuild).stream()
+              .filter(mismatch -> mismatch.kind() == WheelEquivalenceCheck.MismatchKind.CONTENT)
+              .map(WheelEquivalenceCheck.InstallMismatch::path)
+              .filter(path ->
+                  NondeterministicLineDetector.differsOnlyInVaryingLines(
+                      firstBuild, secondBuild, releaseFiles, path))
+              .collect(Collectors.toSet());
+      // The rebuild options are derived from the published wheel, so an attacker could pick options
+      // that make the build nondeterministic. The comparison must therefore also pass without those
+      // options.
+      boolean isNondeterminismAccepted =
+          !nondeterministicPaths.isEmpty()
+              && (releaseWheel.builder().recipe().isEmpty()
+                  || compare(LocalRebuildSummary.NONE).stream()
+                      .allMatch(VerificationFinding::isNote));
+      return finding -> isNondeterminismAccepted && nondeterministicPaths.contains(finding.path());
+    }
+  }
+
+  private WheelFileTree openWheel(PublishedWheelRebuilder.RebuiltWheel builtWheel) {
+    return new WheelFileTree(builtWheel.fileName(), store().verifiedPath(builtWheel.digest()));
+  }
+
+  private List<VerificationFinding> findDifferences(
+      WheelWithBuildSettings releaseWheel,
+      PublishedWheelRebuilder.RebuiltWheel builtWheel,
+      Supplier<StaticallyAnalyzedProject> project) {
+    return CachedWheelComparer.compare(
+            releaseWheel.name(), releaseWheel.wheelDigest(), builtWheel, project, store())
+        .stream()
+        .filter(finding ->
+            !knownDifferences.isAlreadyReported(finding, project.get().predictedContents()))
+        // If the published wheel was rebuilt, that rebuild has already reported any
+        // SHARED_DESTINATION finding.
+        .filter(finding ->
+            finding.type() != FindingType.SHARED_DESTINATION
+                || releaseWheel.builder().recipe().isEmpty())
+        .map(this::toCommitFinding)
+        .toList();
+  }
+
+  /// Converts a content difference between the wheels to a `NOT_BUILT_FROM_COMMIT` finding.
+  ///
+  /// Findings on machine code lose their fingerprint, because the compiled bytes vary between
+  /// machines. Accepting such a finding applies to the published file instead.
+  private VerificationFinding toCommitFinding(VerificationFinding finding) {
+    if (finding.type().isAboutArchiveStructure()) {
+      return finding;
+    }
+    VerificationFinding commitFinding =
+        finding
+            .withType(FindingType.NOT_BUILT_FROM_COMMIT)
+            .withFingerprint(finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()));
+    // If the release has an sdist, both wheels were built locally with one compiler, so their
+    // machine code must match.
+    boolean differs =
+        finding.isMismatch()
+            || (finding.isUnprovenMachineCode() && DistributionFileId.isSdist(fileName));
+    return differs && !knownDifferences.isAlreadyAccepted(finding)
+        ? commitFinding
+        : commitFinding.asNote();
+  }
+
+  private static Problem rethrowIfTransient(AsamanException e) {
+    if (e.problem().isTransient()) {
+      throw e;
+    }
+    return e.problem();
+  }
+
+  private DiskCacheStore store() {
+    return rebuilders.getFirst().store();
+  }
+}

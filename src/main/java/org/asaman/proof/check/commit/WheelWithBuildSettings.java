@@ -1,0 +1,93 @@
+package org.asaman.proof.check.commit;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rebuild.CachedWheelComparer;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuiltWheelInfo;
+
+/// A wheel of a release, paired with a builder that can build the release's commit with the same
+/// tools and options.
+record WheelWithBuildSettings(
+    WheelName name, Digest wheelDigest, PreconfiguredPackageBuilder builder) {
+  /// Uses the published wheel directly, for a release that has no sdist.
+  static WheelWithBuildSettings ofWheel(
+      String fileName,
+      Digest wheelDigest,
+      SourcePackage commit,
+      PreconfiguredPackageBuilder defaultBuilder) {
+    return new WheelWithBuildSettings(
+        WheelName.parse(fileName),
+        wheelDigest,
+        defaultBuilder.withBuildDependencies(
+            CachedWheelComparer.readBackendRequirements(
+                defaultBuilder.rebuilder().store().verifiedPath(wheelDigest),
+                commit.buildSystem())));
+  }
+
+  /// Builds a wheel from the sdist, for a release that has no published wheel.
+  static WheelWithBuildSettings ofSdist(
+      SourcePackage sdist, PreconfiguredPackageBuilder defaultBuilder) throws InterruptedException {
+    PublishedWheelRebuilder.RebuiltWheel builtWheel =
+        defaultBuilder.build(sdist, readFileListing(sdist, defaultBuilder.rebuilder()));
+    return new WheelWithBuildSettings(
+        WheelName.parse(builtWheel.fileName()),
+        builtWheel.digest(),
+        defaultBuilder.withBuildDependencies(
+            builtWheel.toolWheels().stream()
+                .map(RebuildRecipe.BuildDependencyWheel::of)
+                .map(RebuildRecipe.BuildDependencyWheel::toRequirementString)
+                .toList()));
+  }
+
+  /// Reuses the wheel of an earlier rebuild. Builds the wheel again if it is no longer cached or if
+  /// the compiler may have changed.
+  static WheelWithBuildSettings ofRebuild(
+      LocalRebuildSummary rebuildSummary,
+      SourcePackage sdist,
+      PreconfiguredPackageBuilder defaultBuilder,
+      List<PublishedWheelRebuilder> rebuilders)
+      throws InterruptedException {
+    RebuildRecipe recipe = rebuildSummary.recipe().orElseThrow();
+    RebuiltWheelInfo rebuiltWheel = rebuildSummary.rebuiltWheel().orElseThrow();
+    PublishedWheelRebuilder rebuilder =
+        rebuilders.stream()
+            .filter(candidate ->
+                candidate.interpreter().minorVersion().equals(recipe.pythonMinorVersion()))
+            .findFirst()
+            .orElse(rebuilders.getFirst());
+    Optional<Digest> cachedWheelDigest =
+        rebuilder
+            .store()
+            .findBySha256(rebuiltWheel.sha256())
+            .filter(_ ->
+                rebuiltWheel.filename().endsWith("-any.whl") || recipe.toolchain().isPresent());
+    ToolSelection exactBuildDependencies =
+        recipe.pinBuildDependenciesByHash(Path.of(sdist.sdist().fileName()));
+    return new WheelWithBuildSettings(
+        WheelName.parse(rebuiltWheel.filename()),
+        cachedWheelDigest.isPresent()
+            ? cachedWheelDigest.get()
+            : recipe
+                .build(rebuilder, sdist, readFileListing(sdist, rebuilder), exactBuildDependencies)
+                .digest(),
+        new PreconfiguredPackageBuilder(
+            recipe.pinBuildDependenciesByVersion(defaultBuilder.buildDependencies().cutoff()),
+            rebuilder,
+            rebuildSummary.recipe()));
+  }
+
+  private static SdistFileListing readFileListing(
+      SourcePackage source, PublishedWheelRebuilder rebuilder) {
+    return SdistFileListing.read(
+        source.sdist().fileName(), source.sdist().digest(), rebuilder.store());
+  }
+}

@@ -1,0 +1,50 @@
+package org.asaman.proof.check.rebuild;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+
+/// Compares two wheels that are already in the cache, without running a build.
+public final class CachedWheelComparer {
+  private CachedWheelComparer() {}
+
+  /// Returns the differences between the files that two wheels install. Ignores differences that
+  /// affect only how the archive is packed.
+  public static List<VerificationFinding> compare(
+      WheelName name,
+      Digest publishedDigest,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      Supplier<StaticallyAnalyzedProject> source,
+      DiskCacheStore cache) {
+    try (ScratchFolder scratchDirectory = cache.createScratchFolder("compare")) {
+      InspectedPublishedWheel wheel =
+          InspectedPublishedWheel.inspect(
+              publishedDigest, name, scratchDirectory.resolve("published"), cache);
+      return new PublishedToRebuiltWheelComparer(
+              cache, wheel, new SdistPathsByHash(Map.of()), source)
+          .compare(rebuiltWheel).findings().stream()
+              .filter(finding ->
+                  finding.isNote() || finding.category().matchLevel() != WheelMatchLevel.REPACKED)
+              .toList();
+    }
+  }
+
+  /// Returns requirements for the build backend version that a wheel's `WHEEL` file names, such as
+  /// `hatchling==1.25.0`.
+  public static List<String> readBackendRequirements(Path wheel, PyprojectBuildSystem buildSystem) {
+    return WheelArchiveProperties.read(wheel)
+        .generator()
+        .map(backend -> backend.toBuildRequirements(buildSystem))
+        .orElse(List.of());
+  }
+}

@@ -1,0 +1,215 @@
+package org.asaman.proof.check.rebuild;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Produces a wheel's final verification result from the rebuild that matched the wheel best.
+/// Optionally verifies machine code, and checks that non-default build settings did not change the
+/// installed files.
+record RebuildResultFinalizer(
+    WheelRebuildContext context,
+    RebuildResultCollector resultCollector,
+    RebuildInterpreterSelector interpreters,
+    boolean checksMachineCode,
+    ProgressListener listener) {
+  /// Returns the verification result for `wheel`, based on the rebuild that matched best.
+  ///
+  /// @param publishedWheel the index's copy of the wheel, if there is one
+  /// @param wheel the wheel that the user asked about, which may be a local file with different
+  ///   content
+  WheelVerificationResult verify(
+      Optional<InspectedPublishedWheel> publishedWheel,
+      InspectedPublishedWheel wheel,
+      WheelRebuildAttempt closestRebuild)
+      throws InterruptedException {
+    List<String> remarks = new ArrayList<>();
+    RebuildComparisonResult comparison = closestRebuild.comparison();
+    resultCollector.matchesIndex =
+        publishedWheel.filter(indexWheel -> indexWheel.digest().equals(wheel.digest())).isPresent();
+    if (!resultCollector.matchesIndex) {
+      remarks.add(
+          WheelPublicationInfo.formatMismatchMessage(
+              publishedWheel.map(indexWheel -> indexWheel.digest().hash())));
+      comparison = context.comparer().withPublishedWheel(wheel).compare(comparison.rebuiltWheel());
+    }
+    RebuildRecipe recipe = closestRebuild.recipe();
+    if (checksMachineCode
+        && recipe.hermetic().isEmpty()
+        && comparison.findings().stream().anyMatch(VerificationFinding::isUnprovenMachineCode)) {
+      MatchingCompilerFinder.CompilerAttempt compilerAttempt =
+          verifyMachineCode(wheel, recipe, comparison);
+      recipe = compilerAttempt.recipe();
+      comparison = compilerAttempt.comparison();
+      if (comparison.causes().contains(MismatchOrFailureCause.NOT_PROVEN)
+          && recipe.root().isEmpty()) {
+        PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheel);
+        resultCollector.suggestedImage = compilerGuesser.guessManylinuxImage();
+        resultCollector.unstableRustNote = compilerGuesser.describeUnstableRust();
+      }
+      remarks.addFirst(
+          resultCollector.unstableRustNote.map(reason -> reason + "; ").orElse("")
+              + compilerAttempt.remark());
+      recipe
+          .compilation()
+          .map(RebuildCompilerSettings::crateVersions)
+          .filter(crates -> !crates.isEmpty())
+          .ifPresent(crates ->
+              remarks.add(
+                  "the source has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
+    }
+    if (context.source().kind() == SourcePackage.Kind.COMMIT) {
+      comparison =
+          comparison.withFindings(
+              comparison.findings(), List.of(MismatchOrFailureCause.FROM_COMMIT));
+    }
+    recipe.hermetic().map(HermeticRebuildSettings::describeToolchain).ifPresent(remarks::add);
+    if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
+      comparison = comparison.rejectUnverifiedMachineCode();
+    }
+    if (recipe.hermetic().isEmpty()) {
+      comparison =
+          enforcePinnedCompilers(comparison, remarks)
+              .withNotes(
+                  NonDefaultBuildSettingsCheck.findDifferences(
+                      context,
+                      closestRebuild,
+                      comparison.findings(),
+                      interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow()));
+    }
+    addClosingRemarks(wheel, closestRebuild, comparison, remarks);
+    boolean isEditedLocally =
+        !resultCollector.matchesIndex
+            && closestRebuild.comparison().matchLevel() == WheelMatchLevel.MATCH;
+    return resultCollector.createResult(
+        WheelToSdistComparisonResult.ofRebuild(
+            comparison.byteMatchStatus(),
+            comparison.findings(),
+            isEditedLocally ? List.of(MismatchOrFailureCause.EDITED) : comparison.causes(),
+            remarks),
+        Optional.of(
+            new WheelRebuildAttempt(recipe, comparison, closestRebuild.omittedRequirements())));
+  }
+
+  private void addClosingRemarks(
+      InspectedPublishedWheel wheel,
+      WheelRebuildAttempt closestRebuild,
+      RebuildComparisonResult comparison,
+      List<String> remarks) {
+    wheel
+        .validationProblem()
+        .map(problem -> "the wheel contradicts itself: " + ProblemFormatter.oneLine(problem))
+        .ifPresent(remarks::add);
+    if (!closestRebuild.omittedRequirements().isEmpty()) {
+      String omittedRequirements = String.join(", ", closestRebuild.omittedRequirements());
+      remarks.add(
+          "rebuilt without "
+              + omittedRequirements
+              + ", which the build requirements exclude or no index has");
+    }
+    if (!comparison.hasSameName()) {
+      remarks.add("the rebuilt wheel is called " + comparison.rebuiltWheel().fileName());
+    }
+    if (comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) > 0) {
+      int fileCount = wheel.properties().sha256ByPath().size();
+      long differingCount =
+          RebuildComparisonResult.selectFindingsForRanking(comparison.findings()).stream()
+              .filter(VerificationFinding::existsInPublished)
+              .count();
+      remarks.add(fileCount - differingCount + " of " + fileCount + " files are identical");
+    }
+    resultCollector
+        .buildDate
+        .filter(_ -> resultCollector.matchesIndex)
+        .flatMap(EstimatedWheelBuildDate::describeUncertainty)
+        .ifPresent(remarks::add);
+  }
+
+  /// Makes unverified machine code fail if the project's build lock pins a toolchain for this
+  /// wheel. Looks up the toolchain by the rebuilt wheel's tags, because an uploader could retag the
+  /// published wheel to evade the check.
+  private RebuildComparisonResult enforcePinnedCompilers(
+      RebuildComparisonResult comparison, List<String> remarks) {
+    Optional<VerificationFinding> machineCodeFinding =
+        comparison.findings().stream()
+            .filter(VerificationFinding::isUnprovenMachineCode)
+            .findFirst();
+    Optional<MultiTargetBuildLock> lock =
+        machineCodeFinding
+            .flatMap(_ ->
+                new NativeDependencyScanner(context.source(), context.comparer().cache())
+                    .readProjectLock())
+            .filter(projectLock -> projectLock.first().hermeticToolchain().isPresent());
+    if (lock.isEmpty()) {
+      return comparison;
+    }
+    remarks.add("the source locks its compilers only for another Python or platform");
+    if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+      return comparison;
+    }
+    WheelName rebuiltName = WheelName.parse(comparison.rebuiltWheel().fileName());
+    return lock.get().locks().stream()
+            .allMatch(targetLock ->
+                HermeticBuildDetector.findCandidateSettings(
+                        targetLock, rebuiltName, true, Optional.empty())
+                    .isEmpty())
+        ? comparison.withNotes(
+            List.of(
+                VerificationFinding.of(
+                        FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
+                    .withHeadlineDetail(
+                        new FindingHeadlineDetail.Remark(
+                            "this hermetic release has no pins for its Python"))
+                    .asNote()))
+        : comparison.rejectUnverifiedMachineCode();
+  }
+
+  private MatchingCompilerFinder.CompilerAttempt verifyMachineCode(
+      InspectedPublishedWheel wheel, RebuildRecipe recipe, RebuildComparisonResult comparison)
+      throws InterruptedException {
+    PublishedWheelRebuilder rebuilder =
+        interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow();
+    MatchingCompilerFinder compilerFinder =
+        new MatchingCompilerFinder(
+            context.comparer().withPublishedWheel(wheel),
+            rebuilder,
+            (candidateRecipe, crateCutoff) ->
+                candidateRecipe
+                    .imitation()
+                    .build(
+                        rebuilder,
+                        context.source(),
+                        context.sdistListing(),
+                        candidateRecipe.pinBuildDependenciesByHash(
+                            Path.of(wheel.name().fileName())),
+                        crateCutoff,
+                        candidateRecipe.compilation()),
+            context.crateCutoffs(),
+            listener);
+    return resultCollector.wheelToVerify instanceof WheelToVerify.ByRecipe
+            && recipe.compilation().isPresent()
+        ? compilerFinder.checkExistingRebuild(recipe, comparison)
+        : compilerFinder.search(recipe, comparison);
+  }
+}

@@ -1,0 +1,231 @@
+package org.asaman.proof.check.rebuild;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
+///
+/// @param maxAttempts the number of build configurations to try per wheel; 0 only looks the wheel
+///   up on the index
+/// @param checksMachineCode whether to also verify machine code, using the publisher's compiler
+///   version
+public record RebuildingWheelVerifier(
+    DiskCacheStore cache,
+    PublishedDistributionFetcher fetcher,
+    RebuildInterpreterSelector interpreters,
+    int maxAttempts,
+    boolean checksMachineCode,
+    ProgressListener listener) {
+
+  /// Returns a verifier that only looks wheels up on the index, and never rebuilds them.
+  public RebuildingWheelVerifier withoutBuilds() {
+    return new RebuildingWheelVerifier(cache, fetcher, interpreters, 0, false, listener);
+  }
+
+  /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
+  ///
+  /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
+  public WheelVerificationResult reproduce(
+      WheelToVerify wheelToVerify,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths)
+      throws InterruptedException {
+    return reproduce(wheelToVerify, releaseCache, unexplainedPaths, Optional.empty());
+  }
+
+  /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel. The
+  /// result has no [RebuildRecipe], because a recipe can only refer to an sdist.
+  public WheelVerificationResult reproduce(WheelToVerify wheelToVerify, SourcePackage commit)
+      throws InterruptedException {
+    WheelVerificationResult result =
+        reproduce(wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
+    return result.withLocalRebuild(result.localRebuild().withoutRecipe());
+  }
+
+  private WheelVerificationResult reproduce(
+      WheelToVerify wheelToVerify,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths,
+      Optional<SourcePackage> commit)
+      throws InterruptedException {
+    RebuildResultCollector resultCollector = new RebuildResultCollector(wheelToVerify, fetcher);
+    try {
+      return rebuild(resultCollector, releaseCache, unexplainedPaths, commit);
+    } catch (AsamanException e) {
+      return resultCollector.createFailureResult(e.problem());
+    } catch (OutOfMemoryError _) {
+      return resultCollector.createFailureResult(
+          Problem.tooLarge(wheelToVerify.release().displayName()));
+    }
+  }
+
+  private WheelVerificationResult rebuild(
+      RebuildResultCollector resultCollector,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> unexplainedPaths,
+      Optional<SourcePackage> commit)
+      throws InterruptedException {
+    WheelToVerify wheelToVerify = resultCollector.wheelToVerify;
+    PublishedDistributionFetcher.WheelAndSdist files = fetcher.findWheelAndSdist(wheelToVerify);
+
+    resultCollector.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
+    if (maxAttempts == 0) {
+      return resultCollector.createNotComparedResult(
+          MismatchOrFailureCause.NOT_REBUILT,
+          false,
+          Message.of(
+              MismatchOrFailureCause.NOT_REBUILT.description(),
+              Hint.of("run `asaman verify` without `--no-rebuild`")),
+          List.of());
+    }
+    SourcePackage source = commit.orElseGet(() -> fetchSdist(wheelToVerify, files));
+    SdistFileListing sdistListing =
+        releaseCache.sdistListings.computeIfAbsent(
+            source.sdist().digest(),
+            digest -> SdistFileListing.read(source.sdist().fileName(), digest, cache));
+    SdistPathsByHash sdist = SdistPathsByHash.of(sdistListing);
+    List<SdistFileTree> openSdists = new ArrayList<>();
+    Path tempDirectory = cache.createTempFolder("hosted");
+    try {
+      Optional<InspectedPublishedWheel> publishedWheel =
+          fetchPublishedWheel(wheelToVerify, files, tempDirectory);
+      resultCollector.inspectedWheel =
+          wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
+              ? Optional.of(
+                  InspectedPublishedWheel.inspect(
+                      cache.putFile(path), name, tempDirectory.resolve("given"), cache))
+              : publishedWheel;
+      InspectedPublishedWheel referenceWheel =
+          publishedWheel.or(() -> resultCollector.inspectedWheel).orElseThrow();
+      Lazy<StaticallyAnalyzedProject> project =
+          new Lazy<>(() -> {
+            openSdists.add(openSdist(source));
+            return StaticallyAnalyzedProject.analyze(
+                commit.isPresent()
+                    ? PathMappedFileTree.ofSubdirectory(
+                        openSdists.getLast(),
+                        ArchiveMemberPaths.toDirectoryPath(source.config().directory()))
+                    : openSdists.getLast(),
+                wheelToVerify.release());
+          });
+      WheelRebuildContext context =
+          new WheelRebuildContext(
+              files,
+              source,
+              sdistListing,
+              new RustDependencyVersionPolicy(
+                  source.cargo(),
+                  interpreters
+                      .preferredRebuilder()
+                      .requestedCutoff()
+                      .or(() -> resultCollector.uploadTime)
+                      .or(resultCollector::lockedTime)),
+              new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
+      RebuildRecipeFinder recipeFinder =
+          new RebuildRecipeFinder(
+              context,
+              resultCollector,
+              releaseCache,
+              unexplainedPaths,
+              interpreters,
+              maxAttempts,
+              checksMachineCode,
+              listener);
+      WheelRebuildAttempt closestRebuild =
+          wheelToVerify instanceof WheelToVerify.ByRecipe byRecipe
+              ? recipeFinder.buildFromRecipe(byRecipe)
+              : recipeFinder.findClosestRebuild();
+      WheelVerificationResult verificationResult =
+          new RebuildResultFinalizer(
+                  context, resultCollector, interpreters, checksMachineCode, listener)
+              .verify(publishedWheel, resultCollector.inspectedWheel.orElseThrow(), closestRebuild);
+      return markInconclusiveIfPythonTooNew(resultCollector, closestRebuild, verificationResult);
+    } finally {
+      openSdists.forEach(SdistFileTree::close);
+      cache.deleteTempFolder(tempDirectory);
+    }
+  }
+
+  private SourcePackage fetchSdist(
+      WheelToVerify wheelToVerify, PublishedDistributionFetcher.WheelAndSdist files) {
+    ProjectName project = wheelToVerify.release().name();
+    return interpreters
+        .preferredRebuilder()
+        .fetchSdist(
+            new SdistFetchRequest.BuildTool(
+                new Release(
+                    project,
+                    files.sdist().version(project).orElse(wheelToVerify.release().version())),
+                List.of(),
+                ProjectConfig.NONE,
+                Optional.of(files.sdist())));
+  }
+
+  private Optional<InspectedPublishedWheel> fetchPublishedWheel(
+      WheelToVerify wheelToVerify,
+      PublishedDistributionFetcher.WheelAndSdist files,
+      Path tempDirectory) {
+    return files
+        .wheel()
+        .map(wheel ->
+            InspectedPublishedWheel.inspect(
+                fetcher.download(wheelToVerify.release().name(), wheel),
+                WheelName.parse(wheel.filename()),
+                tempDirectory.resolve("hosted"),
+                cache));
+  }
+
+  private SdistFileTree openSdist(SourcePackage source) {
+    return SdistFileTree.read(
+        source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
+  }
+
+  /// Changes a `differs` result to "not compared" if the original build tools need an older Python
+  /// than is installed, and using newer tools may have caused the difference.
+  private static WheelVerificationResult markInconclusiveIfPythonTooNew(
+      RebuildResultCollector resultCollector,
+      WheelRebuildAttempt closestRebuild,
+      WheelVerificationResult verificationResult) {
+    boolean mayDifferDueToDependencies =
+        resultCollector.matchesIndex
+            && verificationResult.matchLevel() == WheelMatchLevel.DIFFERS
+            && !closestRebuild.comparison().differsWithAnyBuildDependencies();
+    return resultCollector.suggestedOlderPython.isPresent() && mayDifferDueToDependencies
+        ? resultCollector.createNotComparedResult(
+            MismatchOrFailureCause.OLD_PYTHON,
+            false,
+            Message.of("needs build tools that fail on a Python as new as yours")
+                .withHints(
+                    RebuildResultCollector.suggestOlderPython(
+                        resultCollector.suggestedOlderPython.get())),
+            List.of())
+        : verificationResult;
+  }
+}

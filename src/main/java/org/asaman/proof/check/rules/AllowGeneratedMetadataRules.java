@@ -1,0 +1,162 @@
+package org.asaman.proof.check.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.WheelMetadataReader;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Accepts the files that build tools generate in `.dist-info` and `.egg-info` directories, if each
+/// file has its expected format.
+final class AllowGeneratedMetadataRules {
+  private static final Pattern INSTALLER_METADATA_FILE_PATTERN =
+      Pattern.compile(
+          "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|variant|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
+  private static final Pattern WHEEL_FIELD_PATTERN =
+      Pattern.compile(
+          "Wheel-Version: 1\\.\\d+|Root-Is-Purelib: (?i:true|false)|(Tag|Build|Generator): .*|");
+  private static final Pattern EGG_INFO_FILE_PATTERN = Pattern.compile(".*\\.egg-info/[^/]+");
+
+  private AllowGeneratedMetadataRules() {}
+
+  /// Returns a metadata file's path relative to `.dist-info` or `.egg-info`, such as `RECORD`, or
+  /// `PKG-INFO` for an sdist's top-level metadata. Returns an empty string for any other file.
+  static String toMetadataFileName(PublishedAndExpectedFileTrees trees, String path) {
+    if (trees.comparisonKind != FileTreeComparisonKind.SOURCE) {
+      return path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
+          ? path.substring(WheelFileTree.DIST_INFO_DIRECTORY.length())
+          : "";
+    }
+    return (path.equals("PKG-INFO") || EGG_INFO_FILE_PATTERN.matcher(path).matches())
+            && !trees.isInstalled(path)
+        ? ArchiveMemberPaths.fileName(path)
+        : "";
+  }
+
+  static boolean isReadByInstallers(String fileName) {
+    return INSTALLER_METADATA_FILE_PATTERN.matcher(fileName).matches();
+  }
+
+  /// Returns true if `path` is a RECORD file that lists nothing outside the wheel's own files and
+  /// directories. This matters because uninstalling deletes every listed path.
+  static boolean isRecordConfinedToWheel(PublishedAndExpectedFileTrees trees, String path) {
+    return toMetadataFileName(trees, path).equals("RECORD")
+        && trees.published instanceof PathMappedFileTree(FileTree wheel, _)
+        && trees
+            .published
+            .readBytes(path, FileTree.MAX_METADATA_BYTES)
+            .flatMap(WheelMetadataReader::parseRecordPaths)
+            .filter(recordedPaths ->
+                recordedPaths.stream()
+                    .allMatch(
+                        recordedPath -> belongsToWheel(wheel, recordedPath.replace('\\', '/'))))
+            .isPresent();
+  }
+
+  private static boolean belongsToWheel(FileTree wheel, String recordedPath) {
+    String directory =
+        ArchiveMemberPaths.parentDirectory(recordedPath).replaceFirst("/__pycache__/$", "/");
+    return wheel.hasFile(recordedPath)
+        || (!directory.isEmpty() && !recordedPath.endsWith("/..") && wheel.hasDirectory(directory));
+  }
+
+  /// Returns true if `path` is a WHEEL file with only standard fields. If the wheel has files in
+  /// `.data/purelib` or `.data/platlib`, `Root-Is-Purelib` must also match the rebuilt wheel, when
+  /// there is one.
+  static boolean isStandardWheelMetadata(PublishedAndExpectedFileTrees trees, String path) {
+    if (!toMetadataFileName(trees, path).equals("WHEEL")) {
+      return false;
+    }
+    boolean mustCompareRootIsPurelib =
+        trees.comparisonKind == FileTreeComparisonKind.REBUILD
+            && trees.published instanceof PathMappedFileTree(FileTree wheel, _)
+            && wheel.paths().stream()
+                .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
+    Function<byte[], List<String>> readRootIsPurelib =
+        content -> PackageMetadataHeaders.parse(content).values("Root-Is-Purelib");
+    return trees.publishedContentMatches(
+            path,
+            content ->
+                FileContentClassifier.decodeLatin1(content)
+                    .lines()
+                    .allMatch(WHEEL_FIELD_PATTERN.asMatchPredicate()))
+        && (!mustCompareRootIsPurelib
+            || trees.bothContentsMatch(
+                path,
+                (publishedContent, expectedContent) ->
+                    readRootIsPurelib
+                        .apply(publishedContent)
+                        .equals(readRootIsPurelib.apply(expectedContent))));
+  }
+
+  static boolean isSbom(PublishedAndExpectedFileTrees trees, String path) {
+    return toMetadataFileName(trees, path).matches("sboms/.+\\.json")
+        && trees.published.readMetadataFile(path).filter(FileContentClassifier::isJson).isPresent();
+  }
+
+  static boolean isHarmlessBuildMetadata(PublishedAndExpectedFileTrees trees, String path) {
+    String fileName = toMetadataFileName(trees, path);
+    return !fileName.isEmpty()
+        && trees
+            .published
+            .readMetadataFile(path)
+            .filter(content -> hasExpectedFormat(trees, fileName, content))
+            .isPresent();
+  }
+
+  private static boolean hasExpectedFormat(
+      PublishedAndExpectedFileTrees trees, String fileName, byte[] content) {
+    String text = FileContentClassifier.decodeLatin1(content);
+    return switch (fileName) {
+      case "zip-safe", "not-zip-safe", "dependency_links.txt" -> text.isBlank();
+      case "top_level.txt" -> text.matches("[\\w./\r\n-]*");
+      // pkg_resources imports every package listed in this file, so each must belong to the
+      // project.
+      case "namespace_packages.txt" ->
+          text.lines()
+              .allMatch(line ->
+                  line.isBlank()
+                      || trees
+                          .project()
+                          .predictedContents()
+                          .legacyNamespacePackages()
+                          .contains(line)
+                      || (trees.comparisonKind != FileTreeComparisonKind.SOURCE
+                          && trees.expected.hasDirectory(line.replace('.', '/') + "/")));
+      case "DESCRIPTION.rst" ->
+          trees.comparisonKind != FileTreeComparisonKind.SOURCE
+              && FileContentClassifier.isPlainText(content);
+      case "DELVEWHEEL" -> text.matches("Version: [\\w.]+\\s*(Arguments: \\[.*]\\s*)?");
+      case "RECORD.p7s" ->
+          text.matches(
+              // PKCS #7 signature header
+              "(?s)0.{1,4}\\x06\\x09\\x2a\\x86\\x48\\x86\\xf7\\x0d\\x01\\x07.*");
+      default ->
+          fileName.matches("RECORD\\.jws|(pbr|metadata|scm_\\w+)\\.json")
+              && FileContentClassifier.isJson(content);
+    };
+  }
+
+  /// Returns true if `path` is a harmless generated file in an sdist's `.egg-info`. `SOURCES.txt`
+  /// may contain only normalized paths, because setuptools installs the files listed there.
+  static boolean isHarmlessEggInfoFile(PublishedAndExpectedFileTrees trees, String path) {
+    return toMetadataFileName(trees, path).equals("SOURCES.txt")
+        ? trees.publishedContentMatches(
+            path,
+            content ->
+                new String(content, UTF_8)
+                    .lines()
+                    .map(line -> line.replaceFirst("^(\\.\\.?/)++", ""))
+                    .allMatch(line ->
+                        line.equals(ArchiveMemberPaths.normalize(line))
+                            && (trees.published.hasFile(line) || line.matches("[\\w./ +@-]*"))))
+        : isHarmlessBuildMetadata(trees, path);
+  }
+}

@@ -1,0 +1,207 @@
+package org.asaman.proof.check.rules;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Accepts the version files, such as `_version.py`, that setuptools-scm, hatch, PDM and versioneer
+/// generate. A version file is executable code, so every statement must match the tool's template
+/// or the project's custom template.
+final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
+  private static final int MAX_FILE_BYTES = 4096;
+  private static final String VERSION_VARIABLE_REGEX =
+      "(?:__)?(?:version|VERSION|version_tuple|version_info|commit_id)(?:__)?";
+  private static final Pattern VERSION_ASSIGNMENT_PATTERN =
+      Pattern.compile(
+          "(?:(?:__version__|version|VERSION)(?:: str)? ?= ?){1,3}(['\"])([\\w.+!-]+)\\1(?:  # type: str)?");
+  private static final Pattern TUPLE_ASSIGNMENT_PATTERN =
+      Pattern.compile(
+          "(?:(?:__)?version_(?:tuple|info)(?:__)? = ){1,2}\\(((?:(?:\\d++|'[\\w.+!]++'|\"[\\w.+]++\")(?:, ?)?){1,9})\\)"
+              + "(?:  # type: [Tt]uple\\Q[int | str, ...]\\E)?");
+  private static final Pattern BOILERPLATE_LINE_PATTERN =
+      Pattern.compile(
+          String.join(
+              "|",
+              "from __future__ import annotations",
+              "TYPE_CHECKING = False",
+              "if TYPE_CHECKING:",
+              "else:",
+              " {4}from typing import (Tuple|Union|Tuple, Union)",
+              " {4}(VERSION_TUPLE|COMMIT_ID) = (object|\\QTuple[Union[int, str], ...]\\E|Union\\[str, None])",
+              VERSION_VARIABLE_REGEX
+                  + ": (str|str \\| None|VERSION_TUPLE|COMMIT_ID|\\Qtuple[int | str, ...]\\E)",
+              "__commit_id__ = commit_id = (None|'[gh]?[0-9a-f]{4,64}')"));
+  private static final Pattern EXPORT_LIST_PATTERN =
+      Pattern.compile("(?m)^__all__ = \\[(\\s*\"" + VERSION_VARIABLE_REGEX + "\",?){1,9}\\s*]$");
+  private static final Pattern VERSIONEER_FILE_PATTERN =
+      Pattern.compile(
+          """
+          import json
+          version_json = '''
+          \\{
+          (?: "(?:date|dirty|error|full-revisionid)": (?:null|true|false|"[\\w:+-]{1,64}"),
+          ){0,4} "version": "([\\w.+!-]+)"
+          }
+          '''  # END VERSION_JSON
+          def get_versions\\(\\):
+           {4}return json\\.loads\\(version_json\\)\
+          """);
+
+  private static final Pattern CODE_LIKE_TEXT_PATTERN =
+      Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
+
+  /// Matches characters other than printable ASCII, and encoding declarations other than UTF-8. An
+  /// encoding such as UTF-7 can turn a comment into code.
+  private static final Pattern UNSAFE_ENCODING_PATTERN =
+      Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
+
+  /// Returns true if the build configuration names `path` as a version file, and the file only
+  /// states the release version and shadows no module. The file must be Python or plain text, and
+  /// only a Python file may contain `#` comments.
+  @Override
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (SetuptoolsScmTemplateMatcher.matchesRenderedTemplate(trees, path)) {
+      return true;
+    }
+    String fileName = ArchiveMemberPaths.fileName(path);
+    if (!fileName.matches("[^.]+(\\.(py|txt))?")
+        || FileExecutionRisk.runsAtPythonStartup(fileName)
+        || !trees.publishedContentMatches(
+            path,
+            content ->
+                parseVersionFile(content).equals(Optional.of(trees.release().version()))
+                    && (fileName.endsWith(".py")
+                        ? FileContentClassifier.decodeLatin1(content).contains("=")
+                        : !FileContentClassifier.decodeLatin1(content).contains("#")))) {
+      return false;
+    }
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    if (!isConfiguredVersionFile(trees, path)
+        || trees.shadowsModuleOrPackage(path)
+        || hasCodeInNewComments(trees, path)) {
+      return false;
+    }
+    return trees.expected.hasFile(path)
+        ? trees
+            .expected
+            .readBytes(path)
+            .filter(expectedContent ->
+                FileContentClassifier.decodeLatin1(expectedContent)
+                        .contains("def git_versions_from_keywords(")
+                    ? trees.published.readText(path).contains("\ndef get_versions():")
+                    : parseVersionFile(expectedContent).isPresent()
+                        && findVersionVariableNames(trees.published.readText(path))
+                            .containsAll(
+                                findVersionVariableNames(
+                                    FileContentClassifier.decodeLatin1(expectedContent))))
+            .isPresent()
+        : trees.comparisonKind == FileTreeComparisonKind.SOURCE
+            || predictedContents.isInstalledPathInPackage(path)
+            || path.matches("_\\w*version\\w*\\.py");
+  }
+
+  /// Returns true if the published file adds a comment or docstring that looks like code. Some
+  /// build scripts extract a line from the version file and execute it, so even a comment can run.
+  static boolean hasCodeInNewComments(PublishedAndExpectedFileTrees trees, String path) {
+    String publishedText = trees.published.readText(path);
+    String expectedText = trees.expected.hasFile(path) ? trees.expected.readText(path) : "";
+    Set<String> expectedLines = expectedText.lines().collect(Collectors.toSet());
+    Stream<String> comments =
+        publishedText
+            .lines()
+            .filter(line ->
+                trees.comparisonKind == FileTreeComparisonKind.SOURCE
+                    && line.contains("#")
+                    && !expectedLines.contains(line))
+            .map(line -> line.substring(line.indexOf('#')));
+    Stream<String> docstrings =
+        PythonParser.parse(publishedText).stream()
+            .flatMap(script -> script.children().stream())
+            .filter(statement -> statement.kind() == PythonAstNode.Kind.STRING)
+            .map(PythonAstNode::text);
+    return Stream.concat(comments, docstrings)
+        .filter(commentText -> !expectedText.contains(commentText))
+        .anyMatch(CODE_LIKE_TEXT_PATTERN.asPredicate());
+  }
+
+  /// Returns true if the project's build configuration names `path` as a version file.
+  static boolean isConfiguredVersionFile(PublishedAndExpectedFileTrees trees, String path) {
+    PredictedWheelContents predictedContents = trees.project().predictedContents();
+    return Stream.of(
+            Optional.of(path),
+            trees.comparisonKind == FileTreeComparisonKind.SOURCE
+                ? Optional.of(path.replaceFirst("^src/", ""))
+                : predictedContents.findSourcePath(path))
+        .flatMap(Optional::stream)
+        .anyMatch(predictedContents::isVersionFile);
+  }
+
+  /// Returns the variables that a module assigns a version string to, such as `__version__`. A
+  /// generated replacement must keep all of these variables, or imports would fail.
+  private static Set<String> findVersionVariableNames(String text) {
+    return VERSION_ASSIGNMENT_PATTERN
+        .matcher(text.replaceAll("#.*", ""))
+        .results()
+        .flatMap(assignment -> Stream.of(assignment.group().replace(": str", "").split(" ?= ?")))
+        .filter(name -> name.matches("\\w+"))
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the version in a generated version file, or empty if the file contains anything
+  /// besides the version and known boilerplate.
+  private static Optional<Version> parseVersionFile(byte[] content) {
+    String text = FileContentClassifier.decodeLatin1WithLf(content);
+    if (content.length > MAX_FILE_BYTES || UNSAFE_ENCODING_PATTERN.matcher(text).find()) {
+      return Optional.empty();
+    }
+    List<String> lines =
+        EXPORT_LIST_PATTERN
+            .matcher(text)
+            .replaceFirst("")
+            .lines()
+            .filter(line ->
+                !line.isBlank()
+                    && !(line.startsWith("#") && !line.startsWith("#!") && !line.contains("'''")))
+            .toList();
+    Matcher versioneerMatcher = VERSIONEER_FILE_PATTERN.matcher(String.join("\n", lines));
+    if (versioneerMatcher.matches()) {
+      return Version.tryParse(versioneerMatcher.group(1));
+    }
+    Set<String> versions = new HashSet<>();
+    List<String> tuples = new ArrayList<>();
+    for (String line : lines) {
+      Matcher versionMatcher = VERSION_ASSIGNMENT_PATTERN.matcher(line);
+      Matcher tupleMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(line);
+      if (versionMatcher.matches()) {
+        versions.add(versionMatcher.group(2));
+      } else if (tupleMatcher.matches()) {
+        tuples.add(tupleMatcher.group(1));
+      } else if (!BOILERPLATE_LINE_PATTERN.matcher(line).matches()) {
+        return Version.tryParse(text.strip());
+      }
+    }
+    return versions.stream()
+        .filter(version ->
+            versions.size() == 1
+                && tuples.stream()
+                    .allMatch(tuple ->
+                        version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))
+                            || SetuptoolsScmTemplateMatcher.matchesVersionTuple(
+                                version, "(" + tuple + ")")))
+        .findFirst()
+        .flatMap(Version::tryParse);
+  }
+}

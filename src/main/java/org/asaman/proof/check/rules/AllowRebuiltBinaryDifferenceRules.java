@@ -1,0 +1,77 @@
+package org.asaman.proof.check.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Classifies differences between a published wheel and the native binaries that a rebuild
+/// compiled.
+public final class AllowRebuiltBinaryDifferenceRules {
+  public static final int MAX_BINARY_BYTES = 256 << 20;
+
+  private AllowRebuiltBinaryDifferenceRules() {}
+
+  /// Returns true if the rebuild compiled a binary at `path`, but the published wheel is pure
+  /// Python (`none-any`) and contains no binaries.
+  static boolean isOmittedFromPureWheel(PublishedAndExpectedFileTrees trees, String path) {
+    if (!trees.isMissing(path) || !isCompiledByRebuild(trees, path)) {
+      return false;
+    }
+    List<String> tags =
+        PackageMetadataHeaders.parse(
+                trees
+                    .published
+                    .readText(WheelFileTree.DIST_INFO_DIRECTORY + "WHEEL")
+                    .getBytes(UTF_8))
+            .values("Tag");
+    return !tags.isEmpty()
+        && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
+        && trees.published.paths().stream()
+            .noneMatch(otherPath ->
+                AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
+  }
+
+  /// Returns true if the rebuilt binary accounts for all symbols and strings in the published
+  /// binary. This suggests, but does not prove, that only the compiler differs.
+  static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
+    return isCompiledElfInBothWheels(trees, path)
+        && findUnexplainedSymbolsAndStrings(trees, path).isEmpty();
+  }
+
+  /// Returns true if both wheels have an ELF file at `path`, and the rebuild compiled its file
+  /// rather than copying it from the sdist.
+  public static boolean isCompiledElfInBothWheels(
+      PublishedAndExpectedFileTrees trees, String path) {
+    return isElf(trees.published, path) && isCompiledByRebuild(trees, path);
+  }
+
+  private static boolean isCompiledByRebuild(PublishedAndExpectedFileTrees trees, String path) {
+    if (!isElf(trees.expected, path)) {
+      return false;
+    }
+    FileTree sourceFiles = trees.project().files();
+    return sourceFiles.paths().stream()
+        .map(sourceFiles::fingerprint)
+        .noneMatch(trees.expected.fingerprint(path)::equals);
+  }
+
+  private static boolean isElf(FileTree tree, String path) {
+    return tree.hasFile(path)
+        && FileContentClassifier.isElf(tree.readFirstBytes(path, 4))
+        && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
+  }
+
+  /// Describes the symbols and strings in the published binary that the rebuilt binary does not
+  /// account for.
+  public static List<String> findUnexplainedSymbolsAndStrings(
+      PublishedAndExpectedFileTrees trees, String path) {
+    return ElfSymbolAndStringComparer.findAdditions(
+        trees.published.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]),
+        trees.expected.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
+  }
+}

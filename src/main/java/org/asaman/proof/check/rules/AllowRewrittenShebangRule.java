@@ -1,0 +1,21 @@
+package org.asaman.proof.check.rules;
+
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+
+/// Accepts a wheel script whose only change is a shebang rewritten to `#!python`, the placeholder
+/// that installers replace with the interpreter path.
+final class AllowRewrittenShebangRule implements HarmlessDifferenceRule {
+  @Override
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    return path.startsWith(".data/scripts/")
+        && trees.bothContentsMatch(
+            path,
+            (publishedContent, expectedContent) -> {
+              String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
+              return publishedText.startsWith("#!python")
+                  && publishedText.equals(
+                      FileContentClassifier.decodeLatin1WithLf(expectedContent)
+                          .replaceFirst("^#!.*python[\\d.]*", "#!python"));
+            });
+  }
+}

@@ -1,0 +1,188 @@
+package org.asaman.proof.check.rules;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.CommitFileTree;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+
+/// Accepts a file in which a release workflow replaced the committed version with the version from
+/// the Git tag, and changed nothing else. [AllowRewrittenTomlManifestRule] handles `pyproject.toml`
+/// and `Cargo.toml`.
+public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule {
+  private static final Pattern PLACEHOLDER_VERSION_PATTERN =
+      Pattern.compile(
+          "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
+  private static final Pattern INITIAL_VERSION_PATTERN =
+      Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
+
+  /// Matches the files where a project usually declares its own version, such as `pkg/__init__.py`.
+  /// Deeper paths are excluded, because they may belong to vendored packages.
+  private static final Pattern PROJECT_VERSION_FILE_PATTERN =
+      Pattern.compile(
+          "(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
+
+  private static final Pattern VERSION_ASSIGNMENT_PATTERN =
+      Pattern.compile(
+          "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?(?:_*+version_*+ = (?=_*+version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
+              + "(?<value>\\{\\{ \\w++ }}|[^'\"\\\\\\s]*+)(?<tail>.*+)");
+  private static final Pattern TUPLE_ASSIGNMENT_PATTERN =
+      Pattern.compile(
+          "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
+
+  /// Returns true if the commit's release tag takes precedence over the version declared in the
+  /// committed files.
+  ///
+  /// For a project in a subdirectory, the tag could belong to a sibling project. In that case, the
+  /// tag must start with the project name, or `declaredVersion` must be a placeholder such as
+  /// `0.0.0`.
+  public static boolean tagOverridesVersion(
+      StaticallyAnalyzedProject project, String declaredVersion) {
+    return project.files() instanceof CommitFileTree commit
+        && commit.commit().tag().isPresent()
+        && (commit.projectDirectory().isEmpty()
+            || ProjectName.normalize(commit.commit().tag().orElseThrow())
+                .matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*")
+            || PLACEHOLDER_VERSION_PATTERN.matcher(declaredVersion).matches()
+            || INITIAL_VERSION_PATTERN.matcher(declaredVersion).matches());
+  }
+
+  @Override
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
+        || !trees.expected.hasFile(path)
+        || trees
+            .project()
+            .metadata()
+            .version()
+            .filter(declaredVersion -> isReleaseVersion(trees, declaredVersion))
+            .isPresent()
+        || !tagOverridesVersion(trees.project(), trees.project().metadata().version().orElse(""))) {
+      return false;
+    }
+    return trees.bothContentsMatch(
+        path,
+        (publishedContent, committedContent) -> {
+          String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
+          String committedText = FileContentClassifier.decodeLatin1WithLf(committedContent);
+          if (ArchiveMemberPaths.fileName(path).matches("(?i)_*+version(\\.txt)?")) {
+            return committedText.strip().matches("\\S{0,40}")
+                && isReleaseVersion(trees, publishedText.strip())
+                && isReplaceableVersion(trees, path, committedText.strip(), true);
+          }
+          List<String> publishedLines = List.of(publishedText.split("\n", -1));
+          List<String> committedLines = List.of(committedText.split("\n", -1));
+          return publishedLines.size() == committedLines.size()
+              && IntStream.range(0, publishedLines.size())
+                  .filter(lineIndex ->
+                      !publishedLines.get(lineIndex).equals(committedLines.get(lineIndex)))
+                  .allMatch(lineIndex ->
+                      publishedLines.get(lineIndex).length()
+                                  + committedLines.get(lineIndex).length()
+                              < 1000
+                          && !isDependencyVersionLine(committedLines, lineIndex)
+                          && (isVersionAssignmentUpdate(
+                                  trees,
+                                  path,
+                                  committedLines.get(lineIndex),
+                                  publishedLines.get(lineIndex))
+                              || isVersionTupleUpdate(
+                                  trees,
+                                  path,
+                                  committedLines.get(lineIndex),
+                                  publishedLines.get(lineIndex))));
+        });
+  }
+
+  /// Returns true if a line in `Cargo.lock` or `uv.lock` holds the version of an external
+  /// dependency. Such a line is followed by a `source = ...` line.
+  private static boolean isDependencyVersionLine(List<String> lines, int lineIndex) {
+    return lineIndex + 1 < lines.size()
+        && lines.get(lineIndex + 1).matches("source = (\"|\\{ (registry|git|url)).*");
+  }
+
+  /// Returns true if the line's only change replaces the project's old version with the release
+  /// version. The old value is checked too, because a variable named `version` could hold something
+  /// else, such as a protocol version.
+  private static boolean isVersionAssignmentUpdate(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String committedLine,
+      String publishedLine) {
+    Matcher committedMatcher = VERSION_ASSIGNMENT_PATTERN.matcher(committedLine);
+    if (!committedMatcher.matches()
+        || !publishedLine.startsWith(committedMatcher.group("head"))
+        || !publishedLine.endsWith(committedMatcher.group("tail"))
+        || publishedLine.length()
+            < committedMatcher.group("head").length() + committedMatcher.group("tail").length()) {
+      return false;
+    }
+    String oldVersion = committedMatcher.group("value");
+    boolean isPythonModule = path.endsWith(".py") && !path.equals("setup.py");
+    boolean isDunderVersion = committedMatcher.group("name").startsWith("__");
+    return isReleaseVersion(
+            trees,
+            publishedLine.substring(
+                committedMatcher.group("head").length(),
+                publishedLine.length() - committedMatcher.group("tail").length()))
+        && (!path.endsWith(".py") || committedMatcher.group("head").matches(".*['\"]"))
+        && (!isPythonModule
+            || (committedMatcher.group("call") == null
+                && (isDunderVersion || committedMatcher.group("indent").isEmpty())))
+        && isReplaceableVersion(trees, path, oldVersion, isDunderVersion);
+  }
+
+  /// Returns true if `oldVersion` is the project's committed version or a placeholder, which a
+  /// release workflow may overwrite.
+  ///
+  /// @param hasUnambiguousName true if the variable or file can only hold a project version, as
+  ///   with `__version__`
+  private static boolean isReplaceableVersion(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String oldVersion,
+      boolean hasUnambiguousName) {
+    Optional<String> declaredVersion = trees.project().metadata().version();
+    return tagOverridesVersion(trees.project(), oldVersion)
+        && (declaredVersion.equals(Optional.of(oldVersion))
+            || (PROJECT_VERSION_FILE_PATTERN.matcher(path).matches()
+                && (PLACEHOLDER_VERSION_PATTERN.matcher(oldVersion).matches()
+                    || (hasUnambiguousName
+                        && declaredVersion.isEmpty()
+                        && oldVersion.contains(".")))));
+  }
+
+  private static boolean isVersionTupleUpdate(
+      PublishedAndExpectedFileTrees trees,
+      String path,
+      String committedLine,
+      String publishedLine) {
+    Matcher committedMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(committedLine);
+    Matcher publishedMatcher = TUPLE_ASSIGNMENT_PATTERN.matcher(publishedLine);
+    return committedMatcher.matches()
+        && publishedMatcher.matches()
+        && isReplaceableVersion(
+            trees,
+            path,
+            tupleToVersionString(committedMatcher.group(2)),
+            committedMatcher.group(1).startsWith("__"))
+        && (committedMatcher.group(1) + committedMatcher.group(3))
+            .equals(publishedMatcher.group(1) + publishedMatcher.group(3))
+        && isReleaseVersion(trees, tupleToVersionString(publishedMatcher.group(2)));
+  }
+
+  private static String tupleToVersionString(String tuple) {
+    return tuple.replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", "");
+  }
+
+  static boolean isReleaseVersion(PublishedAndExpectedFileTrees trees, String text) {
+    return text.matches("[\\w.+!-]{1,100}")
+        && Version.tryParse(text).equals(Optional.of(trees.release().version()));
+  }
+}

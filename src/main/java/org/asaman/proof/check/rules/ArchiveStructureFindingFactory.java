@@ -1,0 +1,100 @@
+package org.asaman.proof.check.rules;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.asaman.proof.compare.equivalence.WheelInstallPathCollision;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+
+/// Creates findings about an archive's structure rather than file content: executable bits, empty
+/// directories and colliding paths. Most are informational, because ordinary build tools cause such
+/// differences.
+public final class ArchiveStructureFindingFactory {
+  private ArchiveStructureFindingFactory() {}
+
+  /// Creates an informational finding for a file whose executable bit differs from the expected
+  /// one.
+  public static VerificationFinding createExecutableBitFinding(
+      String path, boolean isPublishedExecutable) {
+    List<String> diffLines =
+        isPublishedExecutable
+            ? List.of("-executable", "+not executable")
+            : List.of("-not executable", "+executable");
+    return new VerificationFinding(
+            FindingType.EXECUTABLE_BIT,
+            path,
+            true,
+            true,
+            List.of(
+                new ArchiveDifference(
+                    path, ArchiveDifference.Kind.MEMBER, "mode", "", "", diffLines)))
+        .asNote();
+  }
+
+  /// Creates a finding for an added or missing empty directory. The finding is informational unless
+  /// the directory introduces a new top-level package, which Python could import.
+  ///
+  /// @param isExpectedDirectory tests whether the source also produces a given top-level directory
+  public static VerificationFinding createEmptyDirectoryFinding(
+      String directory, boolean isAdded, Predicate<String> isExpectedDirectory) {
+    VerificationFinding finding =
+        new VerificationFinding(FindingType.EMPTY_FOLDER, directory, isAdded, !isAdded, List.of());
+    String topLevelDirectory =
+        ArchiveMemberPaths.topLevelDirectory(
+            directory.replaceFirst(
+                "^[^/]+\\.data/(purelib|platlib|scripts|data/bin|data/.*?(site|dist)-packages)/",
+                ""));
+    return isAdded
+            && topLevelDirectory.matches("[^.]+/")
+            && !isExpectedDirectory.test(topLevelDirectory)
+        ? finding
+        : finding.asNote();
+  }
+
+  /// Returns a finding for each pair of wheel members that install to the same path, most severe
+  /// first. A pair with identical content is only informational.
+  ///
+  /// Each finding names the later member in the archive, so a user who accepts the finding does not
+  /// also accept the reverse order.
+  public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
+    return WheelInstallPathCollision.findAll(wheel).stream()
+        .map(collision -> createCollisionFinding(wheel, collision))
+        .sorted(VerificationFinding.WORST_FIRST)
+        .toList();
+  }
+
+  private static VerificationFinding createCollisionFinding(
+      WheelFileTree wheel, WheelInstallPathCollision collision) {
+    FileContentFingerprint earlierFingerprint = wheel.fingerprint(collision.earlierMember());
+    VerificationFinding finding =
+        VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
+            .withHeadlineDetail(
+                new FindingHeadlineDetail.SourceFile(
+                    FindingCollector.sanitizeDetail(collision.earlierMember())));
+    boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
+    return FindingCollector.attachFingerprint(
+        hasSameContent ? finding.asNote() : finding,
+        wheel,
+        collision.laterMember(),
+        Optional.of(earlierFingerprint));
+  }
+
+  /// Returns true if an installed script or binary is executable in the published archive but is
+  /// not expected to be. Files in `.data/scripts/` are exempt.
+  public static boolean becameExecutable(PublishedAndExpectedFileTrees trees, String path) {
+    return trees.published.hasFile(path)
+        && trees.expected.hasFile(path)
+        && trees.published.isExecutable(path)
+        && !trees.expected.isExecutable(path)
+        && trees.isInstalled(path)
+        && !path.startsWith(".data/scripts/")
+        && FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4));
+  }
+}

@@ -1,0 +1,121 @@
+package org.asaman.proof.check.update;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// The risky capabilities of a wheel that static inspection can find, such as entry points and
+/// native network calls. A careful attacker can evade this inspection.
+///
+/// @param pathByCapability maps each capability to the file in which it was found
+record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
+  private static final int MAX_BINARY_BYTES = 256 << 20;
+  private static final Pattern BUNDLED_LIBRARY_PATH =
+      Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
+
+  /// One risky capability of a wheel. Do not rename this record or its components: `toString()` is
+  /// hashed to identify accepted findings.
+  ///
+  /// @param words the description shown to the user
+  /// @param key distinguishes capabilities with the same description, such as by a file hash
+  record Ability(String words, String key) {}
+
+  static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
+    Map<Ability, String> pathByCapability = new LinkedHashMap<>();
+    BiConsumer<String, String> addCapability =
+        (description, member) -> pathByCapability.putIfAbsent(new Ability(description, ""), member);
+    String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
+    for (String path : wheel.paths()) {
+      if (FileExecutionRisk.runsAtPythonStartup(path)) {
+        pathByCapability.put(
+            new Ability(
+                "is new or changed, and runs whenever Python starts",
+                wheel.fingerprint(path).normalizedSha256()),
+            path);
+      }
+    }
+    CoreMetadata.parse(wheel.readBytes(distInfoDirectory + "METADATA").orElse(new byte[0]))
+        .interpretations()
+        .stream()
+        .flatMap(interpretation -> interpretation.requirements().stream())
+        .map(DeclaredRequirement::parse)
+        .filter(DeclaredRequirement::mayApplyWithoutExtras)
+        .map(DeclaredRequirement::requiredPackage)
+        .forEach(dependency ->
+            addCapability.accept(
+                "has a new dependency: "
+                    + dependency.name()
+                    + (dependency.url().isEmpty() ? "" : " from " + dependency.url()),
+                distInfoDirectory + "METADATA"));
+    EntryPoints.parseLeniently(wheel.readText(distInfoDirectory + "entry_points.txt"))
+        .forEach(line ->
+            addCapability.accept(
+                "has a new entry point: "
+                    + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
+                distInfoDirectory + "entry_points.txt"));
+    for (String path : wheel.paths()) {
+      if (AllowDeclaredNativeBinaryRule.isMachineCode(wheel, path)) {
+        addCapability.accept("is the package's first machine code", path);
+        if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
+          pathByCapability.put(
+              new Ability(
+                  "is a bundled library that is new or changed", wheel.fingerprint(path).sha256()),
+              path);
+        } else if (FileContentClassifier.isElf(wheel.readFirstBytes(path, 4))) {
+          ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
+              ElfSymbolAndStringComparer.scanRiskIndicators(
+                  wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
+          riskIndicators
+              .riskyImports()
+              .forEach(symbol -> addCapability.accept("newly imports " + symbol, path));
+          riskIndicators
+              .hosts()
+              .forEach(host -> addCapability.accept("names a new host: " + host, path));
+          riskIndicators
+              .libraries()
+              .forEach(library -> addCapability.accept("needs a new library: " + library, path));
+          String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
+          // Start at 2, because compilers add one ELF constructor on their own.
+          IntStream.rangeClosed(2, Math.min(riskIndicators.constructorCount(), 1000))
+              .forEach(count ->
+                  pathByCapability.put(
+                      new Ability(
+                          "has a new constructor, which runs when it is loaded",
+                          module + " " + count),
+                      path));
+          if (!riskIndicators.readable()) {
+            addCapability.accept("is machine code that could not be read", path);
+          }
+        }
+      }
+    }
+    return new RiskyWheelCapabilities(pathByCapability);
+  }
+
+  /// Returns the capabilities that none of `previousWheels` has, as pairs of file path and
+  /// capability.
+  List<Map.Entry<String, Ability>> findAddedSince(List<RiskyWheelCapabilities> previousWheels) {
+    Predicate<Ability> isNew =
+        capability ->
+            previousWheels.stream()
+                .noneMatch(previousWheel -> previousWheel.pathByCapability.containsKey(capability));
+    return pathByCapability.entrySet().stream()
+        .filter(entry -> isNew.test(entry.getKey()))
+        .map(entry -> Map.entry(entry.getValue(), entry.getKey()))
+        .toList();
+  }
+}

@@ -1,0 +1,148 @@
+package org.asaman.proof.compare.diff;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.formats.buildrecord.BuildRecord;
+
+/// Compares the inputs listed in two build records, such as the interpreter, the compilers and the
+/// build requirements.
+public final class BuildInputComparer {
+  private static final int MAX_DIFFERENCES = 1000;
+
+  private static final String WINDOWS_DESCRIPTION =
+      "Windows: names ignore case, and tools that are not Python lose executable bits";
+
+  private record InputKey(BuildDifferenceCause category, String name) {}
+
+  /// The value of each build input as text. Multiple values for one key are joined with semicolons.
+  private final SortedMap<InputKey, String> inputs =
+      new TreeMap<>(Comparator.comparing(InputKey::category).thenComparing(InputKey::name));
+
+  private BuildInputComparer(BuildRecord record) {
+    BuildRecord.Inputs recordedInputs = record.inputs();
+    addInput(
+        BuildDifferenceCause.INTERPRETER,
+        "implementation",
+        recordedInputs.python().implementation());
+    addInput(BuildDifferenceCause.INTERPRETER, "version", recordedInputs.python().version());
+    addInput(BuildDifferenceCause.INTERPRETER, "fingerprint", record.run().interpreter());
+    addInput(
+        BuildDifferenceCause.INTERPRETER,
+        "system",
+        record.run().platform().startsWith("win") ? WINDOWS_DESCRIPTION : "");
+    recordedInputs.toolchain().forEach(this::addToolchainLine);
+    recordedInputs
+        .pinnedToolchain()
+        .ifPresent(pinnedToolchain -> {
+          addInput(BuildDifferenceCause.TOOLCHAIN, "pinned", pinnedToolchain.spec());
+          pinnedToolchain
+              .packages()
+              .forEach(
+                  packageLine -> addPackageLine(BuildDifferenceCause.TOOLCHAIN, "", packageLine));
+        });
+    recordedInputs
+        .root()
+        .ifPresent(root -> {
+          addInput(BuildDifferenceCause.TOOLCHAIN, "root", root.digest());
+          root.packages()
+              .forEach(packageLine ->
+                  addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", packageLine));
+        });
+    for (BuildRecord.Requirement requirement : recordedInputs.buildRequirements()) {
+      String description =
+          requirement.version() + " " + requirement.filename() + " " + requirement.sha256();
+      addInput(BuildDifferenceCause.BUILD_REQUIREMENT, requirement.name(), description);
+    }
+    recordedInputs
+        .crates()
+        .forEach(crate -> addPackageLine(BuildDifferenceCause.BUILD_REQUIREMENT, "crate ", crate));
+    addInput(BuildDifferenceCause.SOURCE, "sdist", recordedInputs.sdist().sha256());
+    BuildRecord.BuildSystem buildSystem = recordedInputs.buildSystem();
+    addInput(BuildDifferenceCause.SOURCE, "build-backend", buildSystem.buildBackend());
+    addInput(
+        BuildDifferenceCause.SOURCE, "backend-path", String.join(", ", buildSystem.backendPath()));
+    addInput(BuildDifferenceCause.SOURCE, "requires", String.join(", ", buildSystem.requires()));
+    addInput(
+        BuildDifferenceCause.SOURCE,
+        "dynamic-requires",
+        String.join(", ", buildSystem.dynamicRequires()));
+    buildSystem
+        .configSettings()
+        .forEach((name, values) ->
+            addInput(
+                BuildDifferenceCause.SOURCE, "config-settings " + name, String.join(", ", values)));
+    addInput(BuildDifferenceCause.SOURCE, "settings", String.join("; ", buildSystem.settings()));
+    addInput(BuildDifferenceCause.SOURCE, "network", recordedInputs.network() ? "allowed" : "");
+    addInput(
+        BuildDifferenceCause.SOURCE,
+        "source-date-epoch",
+        Long.toString(recordedInputs.sourceDateEpoch()));
+    recordedInputs
+        .environment()
+        .forEach(
+            (name, value) -> addInput(BuildDifferenceCause.SOURCE, "environment " + name, value));
+    recordedInputs.repair().ifPresent(this::addRepairInputs);
+  }
+
+  /// Adds a `name: value` line, such as `cc: gcc 14.2`. A line that starts with `packages:`
+  /// describes one system package.
+  private void addToolchainLine(String line) {
+    String[] nameAndValue = line.split(": ", 2);
+    String value = nameAndValue.length > 1 ? nameAndValue[1].strip() : "";
+    if (nameAndValue[0].equals("packages")) {
+      addPackageLine(BuildDifferenceCause.SYSTEM_PACKAGE, "", value);
+    } else {
+      addInput(BuildDifferenceCause.TOOLCHAIN, nameAndValue[0], value);
+    }
+  }
+
+  private void addPackageLine(BuildDifferenceCause category, String prefix, String line) {
+    String[] nameAndValue = line.split(" ", 2);
+    addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
+  }
+
+  /// Adds the inputs of the wheel repair step: the tools, the options and the system libraries
+  /// bundled into the wheel.
+  private void addRepairInputs(BuildRecord.Repair repair) {
+    for (BuildRecord.Requirement tool : repair.tools()) {
+      addInput(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());
+    }
+    for (BuildRecord.Graft bundledLibrary : repair.grafted()) {
+      String name =
+          bundledLibrary.owner().map(BuildRecord.Owner::name).orElse(bundledLibrary.path());
+      String version = bundledLibrary.owner().map(owner -> owner.version() + " ").orElse("");
+      addInput(BuildDifferenceCause.SYSTEM_PACKAGE, name, version + bundledLibrary.sha256());
+    }
+    addInput(BuildDifferenceCause.SOURCE, "repair asked", repair.asked().orElse(""));
+    addInput(BuildDifferenceCause.SOURCE, "repair strip", Boolean.toString(repair.strip()));
+  }
+
+  private void addInput(BuildDifferenceCause category, String name, String value) {
+    inputs.merge(
+        new InputKey(category, name), value, (oldValue, newValue) -> oldValue + "; " + newValue);
+  }
+
+  /// Returns the inputs that differ between two builds, sorted by category and name.
+  public static List<BuildInputDifference> findDifferences(BuildRecord left, BuildRecord right) {
+    SortedMap<InputKey, String> leftInputs = new BuildInputComparer(left).inputs;
+    SortedMap<InputKey, String> rightInputs = new BuildInputComparer(right).inputs;
+    SortedMap<InputKey, String> allInputs = new TreeMap<>(leftInputs);
+    allInputs.putAll(rightInputs);
+    List<BuildInputDifference> differences = new ArrayList<>();
+    for (InputKey key : allInputs.keySet()) {
+      String leftText = leftInputs.getOrDefault(key, "");
+      String rightText = rightInputs.getOrDefault(key, "");
+      if (!leftText.equals(rightText) && differences.size() < MAX_DIFFERENCES) {
+        DifferenceSnippets snippets = DifferenceSnippets.of(leftText, rightText);
+        String displayName = DifferenceSnippets.abbreviate(key.name());
+        differences.add(
+            new BuildInputDifference(
+                key.category(), displayName, snippets.left(), snippets.right()));
+      }
+    }
+    return differences;
+  }
+}

@@ -1,0 +1,40 @@
+package org.asaman.proof.compare.machinecode;
+
+import java.util.function.Supplier;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause;
+import org.jspecify.annotations.Nullable;
+
+/// Thrown when a check cannot show that the published and the rebuilt ELF file are equivalent.
+final class ElfEquivalenceNotProvenException extends RuntimeException {
+  final Cause reason;
+  final String location;
+  final @Nullable PublishedOrRebuilt side;
+
+  ElfEquivalenceNotProvenException(Cause reason, String location) {
+    this(reason, location, null);
+  }
+
+  ElfEquivalenceNotProvenException(
+      Cause reason, String location, @Nullable PublishedOrRebuilt side) {
+    super(reason + ": " + location, null, false, false);
+    this.reason = reason;
+    this.location = location;
+    this.side = side;
+  }
+
+  static void require(boolean condition, Cause reason, String location) {
+    if (!condition) {
+      throw new ElfEquivalenceNotProvenException(reason, location);
+    }
+  }
+
+  /// Runs `action`, which reads one of the two ELF files, and rethrows any failure marked with that
+  /// file's `side`.
+  static <T> T attributeFailureTo(PublishedOrRebuilt side, Supplier<T> action) {
+    try {
+      return action.get();
+    } catch (ElfEquivalenceNotProvenException e) {
+      throw new ElfEquivalenceNotProvenException(e.reason, e.location, side);
+    }
+  }
+}

@@ -1,0 +1,296 @@
+package org.asaman.proof.compare.machinecode;
+
+import com.github.icedland.iced.x86.Mnemonic;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.compare.machinecode.function.X86Function;
+import org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProver;
+import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
+import org.jspecify.annotations.Nullable;
+
+/// Tries to prove that functions behave the same although their instructions differ between the
+/// rebuilt and the published ELF file. Each proof includes the function's rarely run `.cold` part,
+/// which GCC moves out of line.
+///
+/// Such a function may be entered only at its start or through its own jump tables. Any other
+/// reference into its body fails the comparison.
+final class ElfFunctionBehaviorComparer {
+  /// The number of failed function proofs after which the remaining functions are skipped. So many
+  /// failures suggest that the files come from different compilers.
+  private static final int MAX_FAILED_PROOFS = 200;
+
+  private static final int MAX_FUNCTION_BYTES = 1 << 20;
+
+  /// A published function may be at most twice the size of the rebuilt function plus this many
+  /// bytes. The limit bounds the time that a proof takes.
+  private static final int SIZE_SLACK_BYTES = 256;
+
+  /// Matches mangled Rust symbol names. Rust functions with changed instructions are not analyzed:
+  /// Rust has no stable calling convention, and the same rustc version emits the same instructions
+  /// anyway.
+  private static final Pattern RUST_SYMBOL_PATTERN =
+      Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
+
+  private final PublishedToRebuiltAddressMap addressMap;
+  private final X86RegisterUsageAnalyzer registerAnalyzer;
+  private final Map<Long, UnwindEntry> rebuiltUnwindEntriesByStart = new HashMap<>();
+  private final Map<Long, UnwindEntry> publishedUnwindEntriesByStart = new HashMap<>();
+  private final Map<Block, List<RebuiltX86FunctionLayout>> functionPartsByBlock = new HashMap<>();
+
+  private ElfFunctionBehaviorComparer(PublishedToRebuiltAddressMap addressMap) {
+    this.addressMap = addressMap;
+    registerAnalyzer = new X86RegisterUsageAnalyzer(addressMap);
+    addressMap
+        .rebuiltLibrary
+        .unwindEntries()
+        .forEach(unwindEntry -> rebuiltUnwindEntriesByStart.put(unwindEntry.start(), unwindEntry));
+    addressMap
+        .publishedLibrary
+        .unwindEntries()
+        .forEach(
+            unwindEntry -> publishedUnwindEntriesByStart.put(unwindEntry.start(), unwindEntry));
+    Map<Block, RebuiltX86FunctionLayout> layoutsByBlock =
+        addressMap.functions.stream()
+            .collect(Collectors.toMap(RebuiltX86FunctionLayout::block, layout -> layout));
+    for (RebuiltX86FunctionLayout layout : addressMap.functions) {
+      if (!layout.block().isCold()) {
+        List<RebuiltX86FunctionLayout> parts =
+            Stream.concat(
+                    Stream.of(layout),
+                    Stream.concat(
+                            layout.references().stream()
+                                .filter(Reference::isBranch)
+                                .map(Reference::target),
+                            addressMap.jumpTablesOf(layout.block()).values().stream()
+                                .flatMap(List::stream))
+                        .map(addressMap.rebuiltBlocks::blockAt)
+                        .filter(block -> block != null && block.isCold())
+                        .distinct()
+                        .map(layoutsByBlock::get))
+                .toList();
+        parts.forEach(part -> functionPartsByBlock.merge(part.block(), parts, (_, _) -> List.of()));
+      }
+    }
+  }
+
+  /// Tries to prove each of `changedFunctions` equivalent to its published version, and records the
+  /// successes in `addressMap`.
+  static void proveAll(
+      PublishedToRebuiltAddressMap addressMap, List<RebuiltX86FunctionLayout> changedFunctions) {
+    if (changedFunctions.isEmpty()
+        || !canInferRegisterUsage(addressMap)
+        || FunctionPointerArithmeticDetector.hasPointerArithmetic(addressMap)) {
+      return;
+    }
+    ElfFunctionBehaviorComparer prover = new ElfFunctionBehaviorComparer(addressMap);
+    int failureCount = 0;
+    for (List<RebuiltX86FunctionLayout> parts :
+        changedFunctions.stream()
+            .map(layout -> prover.functionPartsByBlock.getOrDefault(layout.block(), List.of()))
+            .distinct()
+            .toList()) {
+      try {
+        if (!parts.isEmpty() && failureCount < MAX_FAILED_PROOFS) {
+          prover.proveFunction(parts);
+        }
+      } catch (X86FunctionNotProvenException | ElfEquivalenceNotProvenException _) {
+        failureCount++;
+      }
+    }
+  }
+
+  /// Returns true if the register usage of the rebuilt functions can be determined reliably.
+  /// Returns false for Rust code, for a function without a symbol (which would be merged with its
+  /// neighbours), and for instructions whose registers the decoder reports incompletely.
+  private static boolean canInferRegisterUsage(PublishedToRebuiltAddressMap addressMap) {
+    Set<Long> symbolAddresses =
+        addressMap.rebuiltBlocks.sections.symbols().stream()
+            .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
+            .map(ElfSectionsAndSymbols.SymbolEntry::start)
+            .collect(Collectors.toCollection(HashSet::new));
+    return addressMap.functions.stream()
+            .noneMatch(layout -> RUST_SYMBOL_PATTERN.matcher(layout.block().name()).matches())
+        && addressMap.functions.stream()
+            .flatMap(layout ->
+                RebuiltX86FunctionLayout.decodeInstructions(
+                    addressMap.rebuiltLibrary.image(),
+                    layout.block().start(),
+                    layout.block().size())
+                    .stream())
+            .noneMatch(instruction ->
+                instruction.isSaveRestoreInstruction()
+                    || instruction.getMnemonic() == Mnemonic.INSERTQ)
+        && addressMap.rebuiltLibrary.unwindEntries().stream()
+            .filter(unwindEntry -> unwindEntry.size() > 0)
+            .map(unwindEntry -> addressMap.rebuiltBlocks.blockAt(unwindEntry.start()))
+            .filter(block -> block != null && block.isCode())
+            .allMatch(block -> symbolAddresses.remove(block.start()));
+  }
+
+  private void proveFunction(List<RebuiltX86FunctionLayout> parts) {
+    Map<Long, X86Function.ExternalTarget> targets = new HashMap<>();
+    Map<X86Function.ExternalTarget, Reference> references = new LinkedHashMap<>();
+    Map<UnwindEntry, String> namesByRebuiltEntry = new LinkedHashMap<>();
+    Map<UnwindEntry, String> namesByPublishedEntry = new LinkedHashMap<>();
+    Map<Block, Long> publishedSizes = new HashMap<>();
+    SortedMap<Long, List<Long>> jumpTables = new TreeMap<>();
+    for (RebuiltX86FunctionLayout part : parts) {
+      Block block = part.block();
+      UnwindEntry rebuiltEntry = rebuiltUnwindEntriesByStart.get(block.start());
+      UnwindEntry publishedEntry =
+          publishedUnwindEntriesByStart.get(
+              block.start() + addressMap.addressShifts.getOrDefault(block, -block.end()));
+      if (rebuiltEntry == null
+          || publishedEntry == null
+          || !parts.equals(functionPartsByBlock.get(block))
+          || !areUnwindEntriesComparable(block, rebuiltEntry, publishedEntry)) {
+        throw new X86FunctionNotProvenException("its extent is not known");
+      }
+      namesByRebuiltEntry.put(rebuiltEntry, block.name());
+      namesByPublishedEntry.put(publishedEntry, block.name());
+      publishedSizes.put(block, publishedEntry.size());
+      jumpTables.putAll(addressMap.jumpTablesOf(block));
+      for (Reference reference : part.references()) {
+        X86Function.ExternalTarget target = toExternalTarget(reference);
+        targets.put((long) reference.operandAddress(), target);
+        references.putIfAbsent(target, reference);
+      }
+    }
+    requireUnsharedJumpTables(jumpTables, publishedSizes.keySet());
+    Map<Long, X86Function.ExternalTarget> targetsByPublishedAddress = new HashMap<>();
+    Block entryBlock = parts.getFirst().block();
+    X86FunctionEquivalenceProver.prove(
+        new DisassembledX86Function(
+            addressMap.rebuiltLibrary.image(),
+            namesByRebuiltEntry,
+            jumpTables,
+            reference ->
+                requireValidTarget(targets.get((long) reference.operandAddress()), entryBlock)),
+        new DisassembledX86Function(
+            addressMap.publishedLibrary.image(),
+            namesByPublishedEntry,
+            readPublishedJumpTables(jumpTables),
+            reference ->
+                requireValidTarget(
+                    targetsByPublishedAddress.computeIfAbsent(
+                        reference.target(), address -> findRebuiltTarget(references, address)),
+                    entryBlock)),
+        registerAnalyzer.inferConventions(entryBlock));
+    if (Set.copyOf(targetsByPublishedAddress.values()).size() < targetsByPublishedAddress.size()) {
+      throw new X86FunctionNotProvenException("two addresses have one counterpart");
+    }
+    addressMap.recordRewrittenFunction(entryBlock, publishedSizes, jumpTables);
+  }
+
+  private boolean areUnwindEntriesComparable(
+      Block part, UnwindEntry rebuiltEntry, UnwindEntry publishedEntry) {
+    return rebuiltEntry.size() == part.size()
+        && rebuiltEntry.size() <= MAX_FUNCTION_BYTES
+        && publishedEntry.size() <= 2 * rebuiltEntry.size() + SIZE_SLACK_BYTES
+        && publishedEntry.rules().length() <= 2 * rebuiltEntry.rules().length() + SIZE_SLACK_BYTES
+        && publishedEntry.commonInfo().rules().equals(rebuiltEntry.commonInfo().rules())
+        && addressMap
+            .publishedLibrary
+            .image()
+            .isMapped(publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
+  }
+
+  /// Returns the target in `references` that corresponds to `publishedAddress`, or null if the
+  /// rebuilt function refers to no such target.
+  private X86Function.@Nullable ExternalTarget findRebuiltTarget(
+      Map<X86Function.ExternalTarget, Reference> references, long publishedAddress) {
+    return references.entrySet().stream()
+        .filter(candidate ->
+            addressMap.addressesCorrespond(
+                candidate.getValue().operandAddress(),
+                candidate.getValue().target(),
+                publishedAddress))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void requireUnsharedJumpTables(SortedMap<Long, List<Long>> jumpTables, Set<Block> parts) {
+    if (!jumpTables.isEmpty()
+        && addressMap.functions.stream()
+            .map(RebuiltX86FunctionLayout::block)
+            .filter(block -> !parts.contains(block))
+            .anyMatch(block ->
+                !Collections.disjoint(
+                    addressMap.jumpTablesOf(block).keySet(), jumpTables.keySet()))) {
+      throw new X86FunctionNotProvenException("another function uses its table");
+    }
+    jumpTables.forEach((start, entries) -> requireKnownTableEnd(start + 4L * entries.size()));
+  }
+
+  /// Throws if a jump table may continue past its assumed `end`, which is the next address that
+  /// code refers to. Any entries that follow must belong to another known `switch`.
+  private void requireKnownTableEnd(long end) {
+    if (addressMap.rebuiltBlocks.holdsRelativeOffset(end)
+        && Objects.equals(
+            addressMap.rebuiltBlocks.blockAt(end - 1), addressMap.rebuiltBlocks.blockAt(end))
+        && !addressMap.switchTableAddresses.contains(end)) {
+      throw new X86FunctionNotProvenException("the end of its table is not known");
+    }
+  }
+
+  private X86Function.ExternalTarget toExternalTarget(Reference reference) {
+    Block block = addressMap.findTargetBlock(reference.operandAddress(), reference.target());
+    ElfMemoryImage image = addressMap.rebuiltLibrary.image();
+    boolean isConstant =
+        addressMap.rebuiltBlocks.isInGot(reference.target())
+            || (image.isMapped(reference.target(), 16, ElfMemoryImage.READ)
+                && !image.isMapped(reference.target(), 1, ElfMemoryImage.WRITE));
+    return new X86Function.ExternalTarget(
+        reference.target(), block == null ? 0 : block.start(), isConstant);
+  }
+
+  /// Returns `target`, or throws if it is null or points into the middle of a function. If the
+  /// other function's instructions changed too, only its start address has a counterpart in the
+  /// published file.
+  private X86Function.ExternalTarget requireValidTarget(
+      X86Function.@Nullable ExternalTarget target, Block entryBlock) {
+    Block targetFunction =
+        target == null ? null : addressMap.rebuiltBlocks.functions.get(target.regionStart());
+    if (target == null
+        || (targetFunction != null
+            && (targetFunction.start() != target.address() || targetFunction.isCold()))) {
+      throw new X86FunctionNotProvenException(
+          "a reference of " + entryBlock.name() + " has no counterpart");
+    }
+    return target;
+  }
+
+  private SortedMap<Long, List<Long>> readPublishedJumpTables(
+      SortedMap<Long, List<Long>> jumpTables) {
+    SortedMap<Long, List<Long>> publishedTables = new TreeMap<>();
+    jumpTables.forEach((address, entries) -> {
+      long start =
+          address
+              + addressMap.addressShifts.getOrDefault(
+                  addressMap.rebuiltBlocks.blockAt(address), 0L);
+      publishedTables.put(
+          address,
+          LongStream.range(0, entries.size())
+              .mapToObj(
+                  i -> start + addressMap.publishedLibrary.image().readSigned(start + 4 * i, 4))
+              .toList());
+    });
+    return publishedTables;
+  }
+}

@@ -1,0 +1,228 @@
+package org.asaman.proof.evidence;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.result.recipe.RebuiltWheelInfo;
+
+/// A directory of signed attestations, with one `PROJECT/VERSION/WHEEL/` subdirectory per wheel.
+/// Any static web server can publish the directory unchanged.
+public record AttestationDirectory(Path root, AttestationAuthor author) {
+  /// The file name suffix of a built wheel that is stored next to its attestation.
+  static final String WHEEL_SUFFIX = ".whl";
+
+  static final String KEYS_DIRECTORY = "keys";
+
+  /// Returns the relative path of an attestation, such as
+  /// `PROJECT/VERSION/WHEEL/build-KEYID.sigstore.json`.
+  static String attestationPath(WheelName wheel, String kind, String authorId, String suffix) {
+    return wheelDirectory(wheel) + "/" + kind + "-" + authorId + suffix;
+  }
+
+  /// Returns true for the file name of a signed attestation, such as `build-KEYID.sigstore.json`.
+  static boolean isAttestationFileName(String name) {
+    return name.matches("(build|rebuild|summary)-[0-9a-f]{16}\\.sigstore\\.json");
+  }
+
+  /// Returns the relative directory that holds a wheel's attestations: `PROJECT/VERSION/WHEEL`.
+  public static String wheelDirectory(WheelName wheel) {
+    return wheel.name() + "/" + wheel.version() + "/" + wheel.fileName();
+  }
+
+  /// Stores the SLSA provenance of a wheel from `asaman build`. Also stores the wheel, so that
+  /// others can compare it with their own build.
+  public void addBuildProvenance(BuildRecord record, Path file) {
+    WheelName wheel = WheelName.parse(record.wheel().filename());
+    String text = author.serialize(SlsaProvenance.createBuildStatement(record, author));
+    write(
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), author.fileSuffix()),
+        text);
+    copyFile(
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), WHEEL_SUFFIX),
+        file);
+    writeIndexPages(wheel);
+  }
+
+  /// Stores the SLSA provenance of a rebuild of a published wheel, and adds or deletes the
+  /// verification summary according to the result.
+  public void addRebuildProvenance(
+      RebuildRecipe recipe,
+      RebuiltWheelInfo rebuiltWheel,
+      SlsaProvenance.PublishedWheelComparison publishedWheel,
+      Optional<TrustedBuilderResults> votes) {
+    WheelName wheel = WheelName.parse(publishedWheel.fileName());
+    String path =
+        attestationPath(
+            wheel, SlsaProvenance.BuildType.REBUILD.label, author.shortId(), author.fileSuffix());
+    String text =
+        author.serialize(
+            SlsaProvenance.createRebuildStatement(recipe, rebuiltWheel, publishedWheel, author));
+    write(path, text);
+    TrustedBuilderResults.AttestationStoreFile localProvenance =
+        new TrustedBuilderResults.AttestationStoreFile(path, Digest.ofUtf8(text).hash());
+    if (publishedWheel.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
+      addVerificationSummary(
+          wheel,
+          publishedWheel.sha256(),
+          Optional.of(publishedWheel.result()),
+          Optional.of(localProvenance),
+          votes,
+          publishedWheel.repositoryCheck());
+    } else {
+      deleteVerificationSummary(wheel);
+    }
+  }
+
+  /// Deletes this author's earlier verification summary for the wheel, if there is one.
+  public void deleteVerificationSummary(WheelName wheel) {
+    if (Files.isDirectory(root.resolve(wheelDirectory(wheel)))) {
+      delete(
+          attestationPath(
+              wheel,
+              SlsaVerificationSummary.FILE_NAME_LABEL,
+              author.shortId(),
+              author.fileSuffix()));
+      writeIndexPages(wheel);
+    }
+  }
+
+  /// Copies a file, such as another builder's attestation, to `path` inside this directory.
+  public void copyFile(String path, Path file) {
+    write(path, out -> Files.copy(file, out));
+  }
+
+  /// Stores a summary attesting that a published wheel matches its source. If the repository was
+  /// checked and not verified, deletes any earlier summary instead.
+  ///
+  /// @param rebuildResult the result of the local rebuild, if there was one
+  /// @param localProvenance the provenance file of that rebuild
+  public void addVerificationSummary(
+      WheelName wheel,
+      String sha256,
+      Optional<WheelMatchLevel> rebuildResult,
+      Optional<TrustedBuilderResults.AttestationStoreFile> localProvenance,
+      Optional<TrustedBuilderResults> votes,
+      Optional<GitRepositoryCheckResult> repositoryCheck) {
+    if (repositoryCheck
+        .filter(checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED)
+        .isPresent()) {
+      deleteVerificationSummary(wheel);
+      return;
+    }
+    InTotoStatement summary =
+        SlsaVerificationSummary.createStatement(
+            wheel, sha256, rebuildResult, localProvenance, votes, repositoryCheck, author);
+    write(
+        attestationPath(
+            wheel, SlsaVerificationSummary.FILE_NAME_LABEL, author.shortId(), author.fileSuffix()),
+        author.serialize(summary));
+    writeIndexPages(wheel);
+  }
+
+  /// Writes a wheel's SLSA provenance into the directory that contains the wheel.
+  public static void writeProvenanceNextToWheel(
+      Path wheel, BuildRecord record, AttestationAuthor author) {
+    String name = wheel.getFileName() + author.fileSuffix();
+    new AttestationDirectory(wheel.resolveSibling(""), author)
+        .write(name, author.serialize(SlsaProvenance.createBuildStatement(record, author)));
+  }
+
+  /// Writes the author's public key, and an `index.html` in each directory from the root down to
+  /// the wheel's attestations.
+  private void writeIndexPages(WheelName wheel) {
+    author
+        .signingKey()
+        .ifPresent(key ->
+            write(KEYS_DIRECTORY + "/" + author.shortId() + ".pem", key.verifyingKey().toPem()));
+    List<String> pathSegments = List.of(wheelDirectory(wheel).split("/"));
+    for (int depth = 0; depth <= pathSegments.size(); depth++) {
+      String directory = String.join("/", pathSegments.subList(0, depth));
+      write(
+          Path.of(directory, AttestationHtmlPageFormatter.INDEX_FILE_NAME).toString(),
+          new AttestationHtmlPageFormatter(
+                  root.resolve(directory),
+                  pathSegments.subList(0, depth),
+                  author.signingKey().map(SigningKey::verifyingKey))
+              .formatPage(listDirectory(directory)));
+    }
+  }
+
+  private List<String> listDirectory(String directory) {
+    try (Stream<Path> files = Files.list(root.resolve(directory))) {
+      return files
+          .map(file -> file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
+          .filter(name ->
+              !name.startsWith(".") && !name.equals(AttestationHtmlPageFormatter.INDEX_FILE_NAME))
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw createWriteError(e);
+    }
+  }
+
+  private void write(String path, String text) {
+    write(path, out -> out.write(text.getBytes(UTF_8)));
+  }
+
+  private void write(String path, AtomicFile.ContentWriter content) {
+    Path target = root.resolve(path);
+    try {
+      rejectSymlinkedParents(target);
+      Files.createDirectories(target.resolveSibling(""));
+      AtomicFile.writeWorldReadable(target, content);
+    } catch (IOException e) {
+      throw createWriteError(e);
+    }
+  }
+
+  /// Throws if a directory between the root and `target` is a symlink. An untrusted checkout could
+  /// use symlinks to redirect writes anywhere.
+  private void rejectSymlinkedParents(Path target) {
+    Path directory = root;
+    for (Path segment : root.relativize(target)) {
+      if (!directory.equals(root) && Files.isSymbolicLink(directory)) {
+        throw AsamanException.badFile(
+            directory,
+            "refusing to write attestations through a symbolic link",
+            Hint.of("find out who created the link, and remove it"));
+      }
+      directory = directory.resolve(segment);
+    }
+  }
+
+  private void delete(String path) {
+    try {
+      rejectSymlinkedParents(root.resolve(path));
+      Files.deleteIfExists(root.resolve(path));
+    } catch (IOException e) {
+      throw createWriteError(e);
+    }
+  }
+
+  private AsamanException createWriteError(IOException e) {
+    return AsamanException.badFile(
+        root,
+        "failed to write the attestations",
+        e,
+        Hint.of("check the directory's permissions, or choose another directory"));
+  }
+}

@@ -1,0 +1,369 @@
+package org.asaman.proof.evidence;
+
+import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.settings.PackageIndexOptions;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.evidence.AttestationRejectedException;
+import org.asaman.formats.evidence.AttestationRejectionReason;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
+import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.TrustedBuilderResults.BuilderResult;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelMatchLevel;
+
+/// Downloads the attestations that a project's trusted builders have signed for a wheel, and turns
+/// them into one vote per builder.
+///
+/// @param requiredLevel the lowest match level that counts as a vote for the wheel
+/// @param checksMachineCode if false, an attested `equivalent` result is downgraded to `compiled`
+/// @param indexClient the client that downloads the attestations
+/// @param attestationSink receives the bytes of accepted attestations, so that they can be
+///   republished
+/// @param unreachableBuilders the names of builders that are skipped because a download has failed
+/// @param buildersWithAttestations the names of builders that have returned at least one
+///   attestation
+public record TrustedAttestationFetcher(
+    TrustedBuildersConfig trustConfig,
+    WheelMatchLevel requiredLevel,
+    boolean checksMachineCode,
+    VerificationStrictness strictness,
+    PackageIndexClient indexClient,
+    Consumer<byte[]> attestationSink,
+    Set<String> unreachableBuilders,
+    Set<String> buildersWithAttestations,
+    ProgressListener listener) {
+  public TrustedAttestationFetcher(
+      TrustedBuildersConfig trustConfig,
+      WheelMatchLevel requiredLevel,
+      PackageIndexClient indexClient,
+      Consumer<byte[]> attestationSink,
+      ProgressListener listener) {
+    this(
+        trustConfig,
+        requiredLevel,
+        false,
+        VerificationStrictness.NOTES_FAIL,
+        indexClient,
+        attestationSink,
+        ConcurrentHashMap.newKeySet(),
+        ConcurrentHashMap.newKeySet(),
+        listener);
+  }
+
+  public TrustedAttestationFetcher withCheckOptions(
+      boolean checksMachineCode, VerificationStrictness newStrictness) {
+    return new TrustedAttestationFetcher(
+        trustConfig,
+        requiredLevel,
+        checksMachineCode,
+        newStrictness,
+        indexClient,
+        attestationSink,
+        unreachableBuilders,
+        buildersWithAttestations,
+        listener);
+  }
+
+  /// Warns about each reachable builder that had no attestation for any wheel, because its
+  /// configured URL or key may be wrong.
+  public void warnOfBuildersWithoutAttestations() {
+    trustConfig.builders().stream()
+        .filter(builder ->
+            !unreachableBuilders.contains(builder.name())
+                && !buildersWithAttestations.contains(builder.name()))
+        .forEach(builder ->
+            listener.warn(
+                "trusted builder " + builder.name() + " has no signed results for these wheels",
+                Hint.of("check the builder's `evidence` URL and `key` in your settings")));
+  }
+
+  /// The oldest version of asaman's verification rules whose machine code proofs are trusted. Older
+  /// versions wrongly reported some machine code as `equivalent`.
+  private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
+
+  /// The oldest version of asaman's verification rules whose attestations are trusted when no lock
+  /// file pins the build tools. Older versions let a builder sign a rebuild with any tools that the
+  /// wheel's build record named.
+  private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
+
+  /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
+  /// built from.
+  ///
+  /// @param expectedInputs the build inputs that the user's lock file and settings require; empty
+  ///   for a published wheel
+  public record WheelQuery(
+      SlsaProvenance.BuildType buildType,
+      WheelName wheel,
+      String sha256,
+      String sdistSha256,
+      Optional<ExpectedBuildInputs> expectedInputs) {
+    /// Creates the query for a locally built wheel from its build record.
+    public static WheelQuery of(BuildRecord record, ExpectedBuildInputs expectedInputs) {
+      return new WheelQuery(
+          SlsaProvenance.BuildType.BUILD,
+          expectedInputs.wheel(),
+          record.wheel().sha256(),
+          record.inputs().sdist().sha256(),
+          Optional.of(expectedInputs));
+    }
+  }
+
+  /// Collects the trusted builders' votes on a published wheel. Returns no votes if the wheel is
+  /// absent or the hash of its sdist is unknown.
+  public TrustedBuilderResults collectForPublishedWheel(
+      Optional<WheelToVerify.Published> publishedWheel) {
+    return publishedWheel
+        .filter(wheel -> wheel.source().isPresent())
+        .map(wheel ->
+            collectVotes(
+                new WheelQuery(
+                    SlsaProvenance.BuildType.REBUILD,
+                    wheel.name(),
+                    wheel.sha256(),
+                    wheel.source().orElseThrow(),
+                    Optional.empty())))
+        .orElse(new TrustedBuilderResults(trustConfig.quorum(), requiredLevel, List.of()));
+  }
+
+  public TrustedBuilderResults collectVotes(WheelQuery query) {
+    return new TrustedBuilderResults(
+        trustConfig.quorum(),
+        requiredLevel,
+        trustConfig.builders().stream()
+            .filter(builder -> builder.isTrustedFor(query.wheel().name()))
+            .filter(builder ->
+                !builder.ossRebuild() || query.buildType() == SlsaProvenance.BuildType.REBUILD)
+            .map(builder -> fetchVote(builder, query))
+            .toList());
+  }
+
+  /// Returns a builder's vote, taken from the newest valid attestation signed with any of its keys.
+  /// Without a valid attestation, the vote has no result and carries the last rejection reason, if
+  /// any.
+  private BuilderResult fetchVote(TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
+    String builderName = builder.name();
+    Optional<AttestationRejectedException> lastRejection = Optional.empty();
+    Optional<BuilderResult> latestVote = Optional.empty();
+    Instant latestTime = Instant.MIN;
+    for (VerifyingKey key : builder.keys()) {
+      if (unreachableBuilders.contains(builderName)) {
+        break;
+      }
+      String path =
+          builder.ossRebuild()
+              ? AttestationDirectory.wheelDirectory(query.wheel())
+                  + "/"
+                  + OssRebuildAttestation.FILE_NAME
+              : AttestationDirectory.attestationPath(
+                  query.wheel(), query.buildType().label, key.shortId(), InTotoStatement.SUFFIX);
+      try {
+        Optional<byte[]> content =
+            indexClient.fetchBytes(
+                PackageIndexOptions.resolveUrl(builder.evidenceLocation(), path),
+                InTotoStatement.MAX_FILE_BYTES);
+        if (content.isPresent()) {
+          buildersWithAttestations.add(builderName);
+          TrustedBuilderResults.AttestationStoreFile statement =
+              new TrustedBuilderResults.AttestationStoreFile(path, Digest.of(content.get()).hash());
+          SlsaProvenance provenance =
+              builder.ossRebuild()
+                  ? SlsaProvenance.readVerifiedOssRebuild(content.get(), key)
+                  : SlsaProvenance.readVerified(content.get(), key, query.buildType());
+          BuilderResult vote = evaluateAttestation(builder, provenance, query, statement);
+          if (provenance.finishTime().isAfter(latestTime)) {
+            latestTime = provenance.finishTime();
+            attestationSink.accept(content.get());
+            latestVote = Optional.of(vote);
+          }
+        }
+      } catch (AttestationRejectedException e) {
+        lastRejection = Optional.of(e);
+      } catch (AsamanException e) {
+        if (unreachableBuilders.add(builderName)) {
+          listener.warn(
+              Message.of("failed to download the signed results of trusted builder " + builderName)
+                  .withCause(describeFetchError(e.problem()))
+                  .withHints(Hint.of("check the builder's `evidence` URL, or try again later")));
+        }
+      }
+    }
+    return latestVote.orElse(
+        new BuilderResult(
+            builderName,
+            Optional.empty(),
+            lastRejection
+                .map(e -> "its signed result " + e.getMessage() + " (" + e.reason() + ")")
+                .orElse(""),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            lastRejection.isPresent()));
+  }
+
+  /// Describes a failed attestation download, without hints that apply only to package indexes.
+  private static Message describeFetchError(Problem problem) {
+    Message message = ProblemFormatter.message(problem);
+    return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
+  }
+
+  /// Downloads the wheel that a trusted builder produced when its bytes differ from the local
+  /// build. Returns empty if the vote names no such wheel or the download fails.
+  public Optional<Digest> downloadDifferingWheel(BuilderResult vote, DiskCacheStore store) {
+    return vote.other()
+        .flatMap(wheel ->
+            trustConfig.builders().stream()
+                .filter(builder -> builder.name().equals(vote.builder()))
+                .findFirst()
+                .flatMap(builder -> downloadWheel(builder, wheel, store)));
+  }
+
+  private Optional<Digest> downloadWheel(
+      TrustedBuildersConfig.TrustedBuilder builder,
+      TrustedBuilderResults.AttestationStoreFile wheel,
+      DiskCacheStore store) {
+    Hash hash = Hash.sha256(wheel.sha256());
+    DistributionFile file =
+        new DistributionFile(
+            wheel.sha256() + ".whl",
+            PackageIndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
+            List.of(hash));
+    return ExceptionTranslator.tryGet(() -> indexClient.download(file, List.of(hash), store));
+  }
+
+  /// Converts a builder's attestation into a vote on the queried wheel.
+  ///
+  /// @throws AttestationRejectedException if the attestation is not trusted, or is about another
+  ///   wheel or other build inputs
+  private BuilderResult evaluateAttestation(
+      TrustedBuildersConfig.TrustedBuilder builder,
+      SlsaProvenance provenance,
+      WheelQuery query,
+      TrustedBuilderResults.AttestationStoreFile statement)
+      throws AttestationRejectedException {
+    requireTrustedAndRelevant(builder, provenance, query);
+    WheelMatchLevel result = WheelMatchLevel.MATCH;
+    String description = "";
+    boolean mayHaveNotes = false;
+    List<MismatchOrFailureCause> causes = new ArrayList<>();
+    Optional<TrustedBuilderResults.AttestationStoreFile> differingWheel = Optional.empty();
+    if (provenance.comparison().isPresent()) {
+      SlsaProvenance.PublishedWheelComparison comparison = provenance.comparison().get();
+      rejectUnless(
+          comparison.sha256().equals(query.sha256()), AttestationRejectionReason.OTHER_CONTENT);
+      WheelMatchLevel attestedLevel =
+          strictness.computeEffectiveMatchLevel(
+              comparison.resultIgnoringNotes().orElse(comparison.result()),
+              comparison.resultIgnoringNotes().isPresent());
+      // A byte-for-byte match from a build with default options is valid whichever version of the
+      // verification rules the builder used.
+      boolean dependsOnRules =
+          attestedLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
+              && (attestedLevel != WheelMatchLevel.MATCH
+                  || (strictness == VerificationStrictness.STRICT && !provenance.isPlainRebuild()));
+      rejectUnless(
+          !dependsOnRules || strictness.trustsRulesVersion(comparison.rulesVersion()),
+          AttestationRejectionReason.OLD_RULES);
+      mayHaveNotes =
+          attestedLevel != comparison.result()
+              || (dependsOnRules
+                  && !VerificationStrictness.NOTES_FAIL.trustsRulesVersion(
+                      comparison.rulesVersion()));
+      result =
+          checksMachineCode && comparison.rulesVersion() >= MIN_RULES_FOR_MACHINE_CODE
+              ? attestedLevel
+              : attestedLevel.withoutMachineCodeProof();
+      String summary =
+          result == attestedLevel
+              ? comparison.summary()
+              : VerificationMessageFormatter.OTHER_COMPILER_SUMMARY;
+      description = result == WheelMatchLevel.MATCH ? summary : result + ": " + summary;
+      if (result == WheelMatchLevel.MATCH && !provenance.sha256().equals(comparison.sha256())) {
+        causes.add(MismatchOrFailureCause.CLOCK);
+      }
+      if (result == WheelMatchLevel.EQUIVALENT && comparison.hasDifferentInstructions()) {
+        causes.add(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+      }
+    } else if (!provenance.sha256().equals(query.sha256())) {
+      result = WheelMatchLevel.DIFFERS;
+      description = "built a different wheel from the same source";
+      String path =
+          statement.path().replace(InTotoStatement.SUFFIX, AttestationDirectory.WHEEL_SUFFIX);
+      differingWheel =
+          Optional.of(new TrustedBuilderResults.AttestationStoreFile(path, provenance.sha256()));
+    } else if (query.expectedInputs().isPresent()) {
+      requireExpectedInputs(provenance, query.expectedInputs().get());
+    }
+    // Attach the attestation for republishing only if the build used the sdist and no differences
+    // were tolerated. Other attestations prove too little.
+    return new BuilderResult(
+        builder.name(),
+        Optional.of(result),
+        description,
+        provenance.sdistSha256().isPresent() && !mayHaveNotes
+            ? Optional.of(statement)
+            : Optional.empty(),
+        differingWheel,
+        causes,
+        false);
+  }
+
+  private static void requireTrustedAndRelevant(
+      TrustedBuildersConfig.TrustedBuilder builder, SlsaProvenance provenance, WheelQuery query)
+      throws AttestationRejectedException {
+    rejectUnless(
+        builder.isTrustedAt(provenance.finishTime()), AttestationRejectionReason.NOT_VALID_THEN);
+    rejectUnless(
+        provenance.sdistSha256().orElse(query.sdistSha256()).equals(query.sdistSha256()),
+        AttestationRejectionReason.SOURCE);
+    String fileName =
+        provenance
+            .comparison()
+            .map(SlsaProvenance.PublishedWheelComparison::fileName)
+            .orElse(provenance.fileName());
+    rejectUnless(fileName.equals(query.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
+  }
+
+  private static void requireExpectedInputs(
+      SlsaProvenance provenance, ExpectedBuildInputs expectedInputs)
+      throws AttestationRejectedException {
+    rejectUnless(
+        BuildRecord.parseInputs(provenance.buildParameters())
+            .filter(inputs ->
+                expectedInputs.findMismatches(inputs).isEmpty()
+                    && expectedInputs.findOverriddenSettings(inputs).isEmpty())
+            .isPresent(),
+        AttestationRejectionReason.SETTINGS);
+    rejectUnless(
+        provenance.rulesVersion() >= MIN_RULES_FOR_UNLOCKED_BUILD
+            || expectedInputs.lockedPins().isPresent(),
+        AttestationRejectionReason.RECORD_ALONE);
+  }
+}

@@ -1,0 +1,341 @@
+package org.asaman.proof.evidence;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.sbom.KnownNativeLibrary;
+import org.asaman.formats.sbom.SbomComponent;
+import org.asaman.formats.sbom.WheelSbom;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+
+/// Finds the native libraries and Rust crates inside a wheel, using the wheel's embedded SBOM, its
+/// locked build inputs and its files.
+final class WheelNativeDependencyScanner {
+  /// The size limit for files that are scanned for the identifying strings of known libraries.
+  private static final long MAX_SCANNED_FILE_BYTES = 64L << 20;
+
+  private static final Pattern NAME_AND_VERSION = Pattern.compile("(.+) (\\d\\S*)");
+  private static final Pattern VERSIONED_ARCHIVE_NAME =
+      Pattern.compile("(.+?)[-_]v?(\\d[\\w.]*?)\\.(tar\\.\\w+|tgz|zip)");
+
+  private final SbomWheelEntry wheel;
+  private final WheelSbom sbom;
+  private final List<SbomComponent> components = new ArrayList<>();
+  private final List<LibraryOccurrence> occurrences = new ArrayList<>();
+
+  /// Maps the path of each bundled library to the base names of the libraries that it loads, such
+  /// as `libssl`.
+  private final Map<String, List<String>> neededLibrariesByPath = new HashMap<>();
+
+  private boolean mayContainMachineCode;
+
+  /// A file in the wheel that contains a library.
+  ///
+  /// @param sha256 the file's hash; empty if the library is statically linked into a larger file
+  record LibraryOccurrence(SbomComponent library, String path, Optional<String> sha256) {}
+
+  WheelNativeDependencyScanner(SbomWheelEntry wheel) {
+    this.wheel = wheel;
+    this.sbom =
+        wheel.wheel().file().map(WheelSbom::read).orElse(new WheelSbom(List.of(), Map.of()));
+    sbom.components().stream()
+        .filter(component -> !describesWheelItself(component))
+        .map(this::withRecordedLicense)
+        .map(this::enrichComponent)
+        .forEach(components::add);
+    Set<String> declaredCrates =
+        components.stream()
+            .filter(component -> component.hasPurlType("cargo"))
+            .map(crate -> crate.name() + " " + crate.version())
+            .collect(Collectors.toSet());
+    wheel.crates().stream()
+        .filter(crate -> !declaredCrates.contains(crate.name() + " " + crate.version()))
+        .forEach(crate ->
+            components.add(
+                enrichComponent(
+                    SbomComponent.of(
+                        crate.name(),
+                        crate.version(),
+                        SbomComponent.purl("cargo", crate.name(), crate.version())))));
+    for (MesonWrapArchive wrap : wheel.mesonWraps()) {
+      // Skip archives without a version in their name. They contain only Meson build files for
+      // another archive.
+      Matcher nameMatcher = VERSIONED_ARCHIVE_NAME.matcher(wrap.name());
+      if (nameMatcher.matches()) {
+        components.add(
+            createLibraryComponent(nameMatcher.group(1), nameMatcher.group(2))
+                .withHash("SHA-256", wrap.content().hash()));
+      }
+    }
+    wheel.wheel().file().ifPresent(this::scanWheelFiles);
+  }
+
+  List<SbomComponent> components() {
+    return components;
+  }
+
+  List<LibraryOccurrence> occurrences() {
+    return occurrences;
+  }
+
+  /// Maps each embedded crate or library to its dependencies, based on the wheel's SBOM and on the
+  /// shared libraries that bundled files load.
+  Map<SbomComponent, List<SbomComponent>> buildDependencyGraph() {
+    Map<SbomComponent, List<SbomComponent>> edges = new LinkedHashMap<>();
+    sbom.dependencies()
+        .forEach((dependent, usedComponents) -> {
+          if (!describesWheelItself(dependent)) {
+            edges.put(
+                enrichComponent(dependent),
+                usedComponents.stream()
+                    .filter(component -> !describesWheelItself(component))
+                    .map(this::enrichComponent)
+                    .toList());
+          }
+        });
+    for (LibraryOccurrence dependent : occurrences) {
+      List<String> stems = neededLibrariesByPath.getOrDefault(dependent.path(), List.of());
+      List<SbomComponent> usedComponents =
+          occurrences.stream()
+              .filter(occurrence ->
+                  neededLibrariesByPath.containsKey(occurrence.path())
+                      && stems.contains(BundledLibrary.stemOf(occurrence.path())))
+              .map(LibraryOccurrence::library)
+              .toList();
+      if (!usedComponents.isEmpty()) {
+        edges.merge(
+            dependent.library(),
+            usedComponents,
+            (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+      }
+    }
+    return edges;
+  }
+
+  /// Returns true if the wheel contains machine code or is corrupt. Such a wheel may include
+  /// libraries that were not detected.
+  boolean mayContainMachineCode() {
+    return mayContainMachineCode;
+  }
+
+  private boolean describesWheelItself(SbomComponent component) {
+    return (component.hasPurlType("pypi") || component.purl().isEmpty())
+        && ProjectName.normalize(component.name())
+            .equals(ProjectName.normalize(wheel.wheel().name()));
+  }
+
+  /// Returns a system package's license as a name rather than an SPDX expression, because consumers
+  /// of the SBOM read it from `license.name`.
+  private static List<SbomComponent.License> toNamedLicenses(BuildRecord.Owner systemPackage) {
+    return systemPackage.license().map(SbomComponent.License::named).stream().toList();
+  }
+
+  private SbomComponent withRecordedLicense(SbomComponent library) {
+    return wheel.bundledLibraries().stream()
+        .flatMap(bundledLibrary -> bundledLibrary.owner().stream())
+        .filter(systemPackage ->
+            systemPackage.license().isPresent()
+                && SlsaProvenance.toPackageUrl(systemPackage).equals(library.purl()))
+        .findFirst()
+        .map(systemPackage -> library.withLicenses(toNamedLicenses(systemPackage)))
+        .orElse(library);
+  }
+
+  /// Returns the component with its hash from the lock file added. A well-known library also gets
+  /// its upstream name and CPE identifier.
+  private SbomComponent enrichComponent(SbomComponent component) {
+    if (component.hasPurlType("cargo")) {
+      return wheel.crates().stream()
+          .filter(crate ->
+              crate.name().equals(component.name()) && crate.version().equals(component.version()))
+          .findFirst()
+          .map(crate -> component.withHash("SHA-256", crate.sha256()))
+          .orElse(component);
+    }
+    SbomComponent hashedComponent =
+        wheel.toolchain().stream()
+            .filter(condaPackage ->
+                component.hasPurlType("conda")
+                    && condaPackage.name().equals(component.name())
+                    && condaPackage.version().equals(Optional.of(component.version())))
+            // A cross-build may lock this package for both the build machine and the target
+            // platform. Prefer the target's package.
+            .max(
+                Comparator.comparing(
+                    condaPackage -> !condaPackage.qualifiedName().equals(condaPackage.name())))
+            .map(condaPackage -> component.withHash("SHA-256", condaPackage.content().hash()))
+            .orElse(component);
+
+    return KnownNativeLibrary.findByName(component.name())
+        .filter(_ -> component.lacksCpe())
+        .map(hashedComponent::withUpstream)
+        .orElse(hashedComponent);
+  }
+
+  private SbomComponent createLibraryComponent(String name, String version) {
+    return enrichComponent(
+        SbomComponent.of(
+            name,
+            version,
+            version.isEmpty()
+                ? ""
+                : SbomComponent.purl("generic", name.toLowerCase(Locale.ROOT), version)));
+  }
+
+  /// Scans the wheel for bundled and statically linked libraries, and adds any that the wheel's
+  /// SBOM does not list.
+  private void scanWheelFiles(Path file) {
+    List<SbomComponent> declaredLibraries =
+        components.stream().filter(component -> !component.hasPurlType("cargo")).toList();
+    try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        Optional<BuildRecord.Graft> bundledLibrary =
+            wheel.bundledLibraries().stream()
+                .filter(candidate -> candidate.file().equals(member.name()))
+                .findFirst();
+
+        if (!member.isRegularFile()) {
+          continue;
+        }
+        if (bundledLibrary.isPresent() || BundledLibrary.fromPath(member.name()).isPresent()) {
+          mayContainMachineCode = true;
+          addBundledLibrary(archive, member, bundledLibrary, declaredLibraries);
+        } else if (isElf(archive, member)) {
+          mayContainMachineCode = true;
+          for (SbomComponent library : findStaticLibraries(readForScanning(archive, member))) {
+            addOccurrence(
+                new LibraryOccurrence(library, member.name(), Optional.empty()),
+                declaredLibraries,
+                true);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    } catch (AsamanException _) {
+      // A corrupt wheel cannot be scanned, so assume that it contains machine code.
+      mayContainMachineCode = true;
+    }
+  }
+
+  private static boolean isElf(ZipArchive archive, ZipMember member) throws IOException {
+    try (InputStream in = archive.read(member)) {
+      return FileContentClassifier.isElf(in.readNBytes(4));
+    }
+  }
+
+  /// Records the occurrence under the matching declared library. If none matches and
+  /// `mayAddComponent` is true, adds the library as a new component.
+  private void addOccurrence(
+      LibraryOccurrence occurrence,
+      List<SbomComponent> declaredLibraries,
+      boolean mayAddComponent) {
+    Optional<SbomComponent> declaredLibrary =
+        ExceptionTranslator.tryParse(() -> ProjectName.of(occurrence.library().name()))
+            .flatMap(name ->
+                declaredLibraries.stream()
+                    .filter(library -> KnownNativeLibrary.matchesPackage(name, library.name()))
+                    .findFirst());
+    if (declaredLibrary.isPresent()) {
+      occurrences.add(
+          new LibraryOccurrence(declaredLibrary.get(), occurrence.path(), occurrence.sha256()));
+    } else if (mayAddComponent) {
+      components.add(occurrence.library());
+      occurrences.add(occurrence);
+    }
+  }
+
+  /// Returns the member's content, or an empty array if the member exceeds
+  /// [#MAX_SCANNED_FILE_BYTES].
+  private static byte[] readForScanning(ZipArchive archive, ZipMember member) throws IOException {
+    try (InputStream in = archive.read(member)) {
+      return member.size() > MAX_SCANNED_FILE_BYTES ? new byte[0] : in.readAllBytes();
+    }
+  }
+
+  private List<SbomComponent> findStaticLibraries(byte[] file) {
+    return ElfSymbolAndStringComparer.findStaticLibraries(file).stream()
+        .map(nameAndVersion -> {
+          Matcher matcher = NAME_AND_VERSION.matcher(nameAndVersion);
+          return matcher.matches()
+              ? createLibraryComponent(matcher.group(1), matcher.group(2))
+              : createLibraryComponent(nameAndVersion, "");
+        })
+        .toList();
+  }
+
+  /// Adds a shared library that is bundled in the wheel. The version comes from the system package
+  /// that supplied the library, or else from strings in the file.
+  private void addBundledLibrary(
+      ZipArchive archive,
+      ZipMember member,
+      Optional<BuildRecord.Graft> bundledLibrary,
+      List<SbomComponent> declaredLibraries)
+      throws IOException {
+    byte[] content = readForScanning(archive, member);
+    neededLibrariesByPath.put(
+        member.name(),
+        ElfSymbolAndStringComparer.findNeededLibraries(content).stream()
+            .map(BundledLibrary::stemOf)
+            .toList());
+    // Conda components indicate a hermetic build, whose SBOM already lists all bundled libraries.
+    boolean mayAddComponent =
+        declaredLibraries.stream().noneMatch(component -> component.hasPurlType("conda"));
+    List<SbomComponent> detectedLibraries =
+        mayAddComponent ? findStaticLibraries(content) : List.of();
+    String stem = BundledLibrary.stemOf(member.name());
+    String name =
+        KnownNativeLibrary.findByLibrary(stem)
+            .map(KnownNativeLibrary::name)
+            .orElse(DisplayTextSanitizer.escape(stem));
+    SbomComponent library =
+        bundledLibrary
+            .flatMap(BuildRecord.Graft::owner)
+            .map(systemPackage ->
+                enrichComponent(
+                        SbomComponent.of(
+                            systemPackage.name(),
+                            systemPackage.version(),
+                            SlsaProvenance.toPackageUrl(systemPackage)))
+                    .withLicenses(toNamedLicenses(systemPackage)))
+            .or(() ->
+                detectedLibraries.stream()
+                    .filter(candidate -> candidate.name().equals(name))
+                    .findFirst())
+            .orElse(SbomComponent.of(name, "", ""));
+    try (InputStream in = archive.read(member)) {
+      String sha256 = Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash();
+      addOccurrence(
+          new LibraryOccurrence(
+              library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
+          declaredLibraries,
+          mayAddComponent);
+    }
+  }
+}

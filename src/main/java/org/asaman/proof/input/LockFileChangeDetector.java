@@ -1,0 +1,113 @@
+package org.asaman.proof.input;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
+
+/// Decides which dependencies are unchanged since the baseline, the earlier lock file that
+/// `--since` names. A requirement without hashes is compared by version.
+///
+/// @param baselineDependencies the baseline's dependencies that no change of settings affects
+/// @param baselineLines all requirements of the baseline
+/// @param baselineDirectLines the baseline's requirements that no change of settings affects, used
+///   to compare git and URL dependencies
+public record LockFileChangeDetector(
+    SettingsLoosenedSinceBaseline loosenedSettings,
+    List<DependencyToVerify> baselineDependencies,
+    List<RequirementLine> baselineLines,
+    List<RequirementLine> baselineDirectLines) {
+  /// Returns true if a git or URL dependency is pinned to the same commit or hashes as in the
+  /// baseline lock file.
+  public boolean isUnchanged(RequirementLine currentLine) {
+    boolean isPinned =
+        currentLine.target() instanceof RequirementTarget.NonIndexDependency nonIndexTarget
+            ? nonIndexTarget.source().isPinned()
+            : currentLine.target() instanceof RequirementTarget.Url
+                && !currentLine.hashes().isEmpty();
+    return isPinned
+        && baselineDirectLines.stream()
+            .anyMatch(oldLine ->
+                oldLine.target().equals(currentLine.target())
+                    && oldLine.hashes().equals(currentLine.hashes()));
+  }
+
+  /// Returns the dependency in the baseline lock file that `currentRelease` replaces. Picks the
+  /// project's highest version up to the current one or, after a downgrade, its lowest version.
+  public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
+    List<DependencyToVerify> sortedCandidates =
+        baselineLines.stream()
+            .flatMap(line -> DependencyToVerify.of(line).stream())
+            .filter(oldDependency -> oldDependency.release().name().equals(currentRelease.name()))
+            .sorted(Comparator.comparing(oldDependency -> oldDependency.release().version()))
+            .toList();
+    return sortedCandidates.reversed().stream()
+        .filter(oldDependency ->
+            oldDependency.release().version().compareTo(currentRelease.version()) <= 0)
+        .findFirst()
+        .or(() -> sortedCandidates.stream().findFirst());
+  }
+
+  /// Returns true if the baseline lock file lists the dependency with exactly the same files and
+  /// hashes. Does not contact the index.
+  public boolean isUnchanged(DependencyToVerify currentDependency) {
+    return findInBaseline(currentDependency)
+        .anyMatch(oldDependency ->
+            Set.copyOf(oldDependency.hashes()).equals(Set.copyOf(currentDependency.hashes()))
+                && listFilesWithoutUploadTimes(oldDependency, _ -> true)
+                    .equals(listFilesWithoutUploadTimes(currentDependency, _ -> true)));
+  }
+
+  /// Returns true if the baseline lock file already allowed this wheel, with the same name, hash
+  /// and sdist. Other wheels of the dependency may have changed.
+  public boolean isUnchanged(DependencyToVerify currentDependency, WheelToVerify.Published wheel) {
+    Predicate<String> isWheelOrItsSdist =
+        name -> name.equals(wheel.filename()) || !name.endsWith(".whl");
+    return findInBaseline(currentDependency)
+        .anyMatch(oldDependency ->
+            listsHash(oldDependency, wheel.sha256())
+                && listsHash(currentDependency, wheel.sha256())
+                && wheel
+                    .source()
+                    .filter(hash ->
+                        listsHash(oldDependency, hash) != listsHash(currentDependency, hash))
+                    .isEmpty()
+                && listFilesWithoutUploadTimes(oldDependency, isWheelOrItsSdist)
+                    .equals(listFilesWithoutUploadTimes(currentDependency, isWheelOrItsSdist))
+                // If the lock file has no file names, a removed hash counts as a change, because it
+                // may have been the sdist's hash.
+                && (!oldDependency.files().isEmpty()
+                    || currentDependency.hashes().containsAll(oldDependency.hashes())));
+  }
+
+  private Stream<DependencyToVerify> findInBaseline(DependencyToVerify currentDependency) {
+    return baselineDependencies.stream()
+        .filter(oldDependency ->
+            oldDependency.release().equals(currentDependency.release())
+                && oldDependency.index().equals(currentDependency.index()));
+  }
+
+  private static boolean listsHash(DependencyToVerify dependency, String sha256) {
+    return dependency.hashes().contains(Hash.sha256(sha256));
+  }
+
+  /// Returns the locked files whose names pass `nameFilter`. Drops upload times, because a newer
+  /// package manager may add them to an otherwise unchanged lock file.
+  private static Set<LockedFile> listFilesWithoutUploadTimes(
+      DependencyToVerify dependency, Predicate<String> nameFilter) {
+    return dependency.files().stream()
+        .filter(file -> nameFilter.test(file.name()))
+        .map(file -> new LockedFile(file.name(), file.hash()))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,137 @@
+package org.asaman.proof.input;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.VerificationScope;
+
+/// Checks that each locked hash of a dependency belongs to a file on the index, under the locked
+/// file name. Otherwise an installer could accept bytes that were never verified.
+///
+/// A file that the index lacks is reported as unverified and not as a mismatch, because mirrors may
+/// be incomplete.
+///
+/// @param otherPlatformWheels the locked wheels for other platforms that the index lacks
+/// @param surplusHashes the locked hashes that are left over after every installable wheel on the
+///   index was matched
+record LockFileHashCheck(
+    List<UnavailableDistributionFile> unavailableFiles,
+    List<String> otherPlatformWheels,
+    List<Hash> surplusHashes) {
+  /// Compares the locked hashes of a dependency with the index's `files`, and throws if they
+  /// contradict each other.
+  ///
+  /// @param unconfiguredIndex the index that the lock file names, if the user has not configured
+  ///   it; that index may serve different files under the same names
+  static LockFileHashCheck check(
+      DependencyToVerify dependency,
+      List<DistributionFile> files,
+      InstallableWheelNameMatcher nameMatcher,
+      Optional<LockedPackageIndex> unconfiguredIndex,
+      boolean includesAllPlatforms) {
+    List<UnavailableDistributionFile> unavailableFiles = new ArrayList<>();
+    List<String> otherPlatformWheels = new ArrayList<>();
+    for (LockedFile lockedFile : dependency.files()) {
+      String name = lockedFile.name();
+      List<Hash> lockedHashes = List.of(lockedFile.hash());
+      List<DistributionFile> sameNameFiles =
+          files.stream().filter(file -> file.filename().equals(name)).toList();
+      boolean isForOtherPlatform = !includesAllPlatforms && nameMatcher.isForOtherPlatform(name);
+      if (name.isEmpty()
+          || sameNameFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes))) {
+        continue;
+      }
+      boolean isRenamed = files.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
+      boolean isReplaced =
+          !sameNameFiles.isEmpty()
+              && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));
+      if (isRenamed || (isReplaced && unconfiguredIndex.isEmpty())) {
+        throw createHashMismatchError(dependency, lockedFile.hash(), name);
+      }
+      if (isForOtherPlatform) {
+        otherPlatformWheels.add(name);
+      } else {
+        unavailableFiles.add(
+            new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
+      }
+    }
+    List<Hash> unmatchedHashes = findUnmatchedHashes(dependency, files);
+    if (!unmatchedHashes.isEmpty()) {
+      if (unconfiguredIndex.isEmpty()
+          && (hasOnlyUnlockedFiles(files, dependency)
+              || hasOnlyUnlockedFiles(
+                  files.stream().filter(nameMatcher::isInstallable).toList(), dependency))) {
+        throw createHashMismatchError(dependency, unmatchedHashes.getFirst(), "file of it");
+      }
+      if (!includesAllPlatforms
+          && unconfiguredIndex.isEmpty()
+          && locksAllInstallableFiles(dependency, files, nameMatcher)) {
+        return new LockFileHashCheck(unavailableFiles, otherPlatformWheels, unmatchedHashes);
+      }
+      unavailableFiles.add(new UnavailableDistributionFile("", unmatchedHashes, unconfiguredIndex));
+    }
+    return new LockFileHashCheck(unavailableFiles, otherPlatformWheels, List.of());
+  }
+
+  /// Returns true if the index has installable wheels, and the locked hashes cover all of them and
+  /// an sdist, if there is one. A file that is not covered may have replaced a locked file.
+  private static boolean locksAllInstallableFiles(
+      DependencyToVerify dependency,
+      List<DistributionFile> files,
+      InstallableWheelNameMatcher nameMatcher) {
+    List<DistributionFile> wheels = files.stream().filter(nameMatcher::isInstallable).toList();
+    return !wheels.isEmpty()
+        && wheels.stream().allMatch(wheel -> wheel.hasAnyHash(dependency.hashes()))
+        && !hasOnlyUnlockedFiles(
+            files.stream().filter(file -> !file.isWheel()).toList(), dependency);
+  }
+
+  Stream<VerificationScope.SkippedItem> listSkippedFiles(Release release) {
+    return Stream.concat(
+        otherPlatformWheels.stream()
+            .map(name ->
+                new VerificationScope.SkippedItem(VerificationScope.SkipReason.PLATFORM, name)),
+        surplusHashes.stream()
+            .map(hash ->
+                new VerificationScope.SkippedItem(
+                    VerificationScope.SkipReason.HASH, release.displayName() + " " + hash)));
+  }
+
+  /// Returns the locked hashes that have no file name in the lock file and match none of `files`.
+  static List<Hash> findUnmatchedHashes(
+      DependencyToVerify dependency, List<DistributionFile> files) {
+    Set<Hash> matchedHashes = new HashSet<>();
+    files.forEach(file -> matchedHashes.addAll(file.hashes()));
+    dependency.files().stream()
+        .filter(file -> !file.name().isEmpty())
+        .forEach(file -> matchedHashes.add(file.hash()));
+    return dependency.hashes().stream().filter(hash -> !matchedHashes.contains(hash)).toList();
+  }
+
+  private static boolean hasOnlyUnlockedFiles(
+      List<DistributionFile> files, DependencyToVerify dependency) {
+    return !files.isEmpty()
+        && files.stream().noneMatch(file -> file.hasAnyHash(dependency.hashes()));
+  }
+
+  private static AsamanException createHashMismatchError(
+      DependencyToVerify dependency, Hash hash, String fileDescription) {
+    String message =
+        "is listed with "
+            + hash
+            + ", which the index has for no "
+            + fileDescription
+            + "; do not install it";
+    return AsamanException.badWheel(dependency.release().displayName(), message);
+  }
+}

@@ -1,0 +1,5 @@
+package org.asaman.proof.result;
+
+/// The result of comparing an sdist with its Git commit.
+public sealed interface SdistToCommitComparisonResult extends VerificationCheckResult
+    permits GitRepositoryCheckResult, CheckNotRunResult {}

@@ -1,0 +1,173 @@
+package org.asaman.proof.result;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.TrustedBuildersConfig;
+
+/// The rebuild results that trusted builders reported for one wheel.
+///
+/// @param quorum the number of builders that must confirm the wheel
+/// @param require the worst match level that counts as a confirmation
+public record TrustedBuilderResults(
+    int quorum, WheelMatchLevel require, List<BuilderResult> votes) {
+  /// The rebuild result that one trusted builder reported for a wheel.
+  ///
+  /// @param result the match level of the builder's rebuild; empty without a valid attestation
+  /// @param what a description of the difference, or the reason for rejecting the attestation
+  /// @param statement the attestation that the builder signed
+  /// @param other the builder's wheel, if different from the wheel being verified
+  /// @param causes caveats of the result: copied timestamps, or equivalent machine code with
+  ///   different instructions
+  /// @param refused true if the builder's attestation was rejected
+  public record BuilderResult(
+      String builder,
+      Optional<WheelMatchLevel> result,
+      String what,
+      Optional<AttestationStoreFile> statement,
+      Optional<AttestationStoreFile> other,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<MismatchOrFailureCause> causes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
+
+  /// A file in a builder's attestation directory. The path is relative to that directory.
+  public record AttestationStoreFile(String path, String sha256) {}
+
+  /// Returns a copy with one more vote for the local rebuild, which counts like the vote of any
+  /// trusted builder.
+  public TrustedBuilderResults withLocalResult(WheelMatchLevel localMatchLevel, String summary) {
+    BuilderResult localResult =
+        new BuilderResult(
+            TrustedBuildersConfig.LOCAL_BUILDER_NAME,
+            Optional.of(localMatchLevel),
+            localMatchLevel == WheelMatchLevel.MATCH ? "" : localMatchLevel + ": " + summary,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            false);
+    return new TrustedBuilderResults(
+        quorum, require, Stream.concat(votes.stream(), Stream.of(localResult)).toList());
+  }
+
+  public boolean confirmsWheel(BuilderResult builderResult) {
+    return builderResult
+        .result()
+        .filter(matchLevel -> matchLevel.compareTo(require) <= 0)
+        .isPresent();
+  }
+
+  /// Returns the votes that confirm the wheel, with the best match level first.
+  public List<BuilderResult> confirmingResults() {
+    return votes.stream()
+        .filter(this::confirmsWheel)
+        .sorted(Comparator.comparing(builderResult -> builderResult.result().orElseThrow()))
+        .toList();
+  }
+
+  /// Returns true if one of the votes comes from a rebuild on this machine.
+  public boolean includesLocalRebuild() {
+    return votes.stream()
+        .anyMatch(builderResult ->
+            builderResult.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
+  }
+
+  /// Returns a summary such as `confirmed by 1 of 2 builders (alice)`, followed by the reasons of
+  /// builders that disagree. A local mismatch is omitted, because reports show it separately.
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder();
+    text.append("confirmed by ").append(confirmingResults().size());
+    text.append(" of ").append(quorum).append(" builders");
+    if (!confirmingResults().isEmpty()) {
+      text.append(
+          confirmingResults().stream()
+              .map(BuilderResult::builder)
+              .collect(Collectors.joining(", ", " (", ")")));
+    }
+    groupDissentersByReason()
+        .forEach((reason, builders) -> text.append("; " + builders + ": " + reason));
+    return text.toString();
+  }
+
+  /// Maps each reason for not confirming the wheel to the comma-separated names of the builders
+  /// with that reason. The local rebuild is excluded.
+  public SortedMap<String, String> groupDissentersByReason() {
+    return groupDissentersByReason(_ -> true);
+  }
+
+  public SortedMap<String, String> groupDissentersByReason(Predicate<BuilderResult> resultFilter) {
+    return votes.stream()
+        .filter(resultFilter)
+        .filter(builderResult ->
+            !confirmsWheel(builderResult)
+                && (builderResult.result().isPresent() || builderResult.refused())
+                && !builderResult.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME))
+        .collect(
+            Collectors.toMap(
+                BuilderResult::what,
+                BuilderResult::builder,
+                (builderNames, builderName) -> builderNames + ", " + builderName,
+                TreeMap::new));
+  }
+
+  public boolean reachesQuorum() {
+    return confirmingResults().size() >= quorum;
+  }
+
+  /// Returns true if the wheel was not rebuilt locally, and a quorum of builders signed a result of
+  /// `EQUIVALENT` or better.
+  public boolean wasReproducedByOthers() {
+    return !includesLocalRebuild()
+        && votes.stream()
+                .filter(builderResult ->
+                    builderResult
+                        .result()
+                        .filter(matchLevel -> matchLevel.compareTo(WheelMatchLevel.EQUIVALENT) <= 0)
+                        .isPresent())
+                .filter(builderResult -> builderResult.statement().isPresent())
+                .count()
+            >= quorum;
+  }
+
+  /// Returns the best match level that at least `quorum` builders reached, or `UNKNOWN` if too few
+  /// builders reported a result.
+  public WheelMatchLevel quorumMatchLevel() {
+    return votes.stream()
+        .flatMap(builderResult -> builderResult.result().stream())
+        .sorted()
+        .skip(quorum - 1L)
+        .findFirst()
+        .orElse(WheelMatchLevel.UNKNOWN);
+  }
+
+  /// Converts the builders' votes into a single result for the comparison of the wheel with its
+  /// sdist.
+  public WheelToSdistComparisonResult toComparisonResult() {
+    if (quorumMatchLevel() == WheelMatchLevel.MATCH
+        && hasConfirmationWithCause(MismatchOrFailureCause.CLOCK)) {
+      return RebuildCheckResult.ofMatchExceptTimestamps(List.of(), List.of(), List.of());
+    }
+    return quorumMatchLevel() == WheelMatchLevel.EQUIVALENT
+            && hasConfirmationWithCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+        ? WheelToSdistComparisonResult.of(
+            quorumMatchLevel(),
+            MismatchOrFailureCause.OTHER_INSTRUCTIONS.description(),
+            List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+            List.of(),
+            List.of())
+        : WheelToSdistComparisonResult.of(quorumMatchLevel(), "");
+  }
+
+  private boolean hasConfirmationWithCause(MismatchOrFailureCause cause) {
+    return confirmingResults().stream()
+        .anyMatch(builderResult -> builderResult.causes().contains(cause));
+  }
+}

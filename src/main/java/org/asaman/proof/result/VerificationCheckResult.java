@@ -1,0 +1,25 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import org.asaman.formats.config.VerificationResultLabel;
+
+/// The result of one comparison: a wheel with its sdist, or an sdist with its commit. The
+/// verification policy decides separately whether the result passes.
+public sealed interface VerificationCheckResult
+    permits WheelToSdistComparisonResult, SdistToCommitComparisonResult {
+  VerificationResultLabel label();
+
+  /// Returns a one-line summary of the result.
+  String summary();
+
+  /// Returns all findings, including informational notes, with the most serious first.
+  List<VerificationFinding> findings();
+
+  default List<VerificationFinding> notes() {
+    return findings().stream().filter(VerificationFinding::isNote).toList();
+  }
+
+  default List<VerificationFinding> findingsWithoutNotes() {
+    return findings().stream().filter(finding -> !finding.isNote()).toList();
+  }
+}

@@ -1,0 +1,130 @@
+package org.asaman.proof.result;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
+
+/// The scope of a verification run, including the packages and files that were skipped.
+///
+/// @param pythonVersion the Python version for which the wheels were selected
+/// @param hasNoDependencies true if the input is valid but lists no packages
+/// @param wheelDirectory the directory of wheels that a virtual environment was compared with,
+///   instead of with source code
+/// @param isQuickCheck true if the run compared files without building
+public record VerificationScope(
+    Optional<String> pythonVersion,
+    List<SkippedItem> skippedItems,
+    List<String> skippedGroups,
+    boolean hasNoDependencies,
+    Optional<SettingsLoosenedSinceBaseline> baseline,
+    Optional<Path> wheelDirectory,
+    boolean isQuickCheck) {
+  public static final VerificationScope NONE =
+      new VerificationScope(Optional.empty(), List.of(), List.of(), false);
+
+  public VerificationScope(
+      Optional<String> pythonVersion,
+      List<SkippedItem> skippedItems,
+      List<String> skippedGroups,
+      boolean hasNoDependencies) {
+    this(
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        Optional.empty(),
+        Optional.empty(),
+        false);
+  }
+
+  public VerificationScope withBaselineAndQuickMode(
+      Optional<SettingsLoosenedSinceBaseline> newBaseline, boolean isQuickMode) {
+    return new VerificationScope(
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        newBaseline,
+        wheelDirectory,
+        isQuickMode);
+  }
+
+  public List<String> skippedNames(SkipReason reason) {
+    return skippedItems.stream()
+        .filter(item -> item.reason() == reason)
+        .map(SkippedItem::name)
+        .toList();
+  }
+
+  /// A file or package that was not verified, with the reason for skipping it.
+  public record SkippedItem(SkipReason reason, String name) {
+    /// Returns the normalized package name, extracted from the skipped file name or requirement.
+    public String normalizedName() {
+      return ProjectName.normalize(
+          name.replaceFirst("[^\\w.-].*", "")
+              .replaceFirst(
+                  name.endsWith(".whl") ? "-.*" : reason == SkipReason.SDIST ? "-[^-]*$" : "$",
+                  ""));
+    }
+  }
+
+  /// The reason why a file or package was not verified.
+  public enum SkipReason {
+    /// A wheel that is incompatible with the target Python version or platform.
+    PLATFORM,
+    /// A wheel variant, which installers select only on request.
+    VARIANT,
+    /// A wheel that the `--wheels` option excludes.
+    KIND,
+    /// A wheel that is never installed because of the installer's `no-binary` setting.
+    NO_BINARY,
+    /// A seed package (pip or setuptools) that was installed when the virtual environment was
+    /// created.
+    SEED,
+    /// A package whose environment marker excludes the target Python version or platform.
+    MARKER,
+    /// A package required only by an unselected dependency group.
+    GROUP,
+    /// A package required only by an unselected extra.
+    EXTRA,
+    /// A transitive dependency that the requirements files do not list.
+    UNLISTED,
+    /// A package with no new files since the `--since` baseline.
+    UNCHANGED,
+    /// A wheel that is unchanged since the `--since` baseline, although its package has other new
+    /// files.
+    UNCHANGED_WHEEL,
+    /// The user's own project, listed in a requirements file or installed in a virtual environment.
+    OWN_PROJECT,
+    /// An additional sdist that the lock or requirements file permits, besides the sdist that the
+    /// wheels were compared with.
+    SDIST,
+    /// A locked hash that has no file name and matches no file on the configured indexes.
+    HASH,
+    /// A virtual environment whose package versions were not checked, because the project has no
+    /// lock file.
+    NO_LOCK,
+    /// A shell script that activates a virtual environment.
+    ACTIVATION_SCRIPT,
+    /// A Windows executable in `Scripts` that launches Python or an entry point.
+    WINDOWS_LAUNCHER,
+    /// An installed native binary that the user's own project declares as a build output.
+    OWN_MACHINE_CODE,
+    /// Bytecode that only pytest loads.
+    PYTEST_BYTECODE,
+    /// A file created by a desktop file manager, such as `.DS_Store`.
+    FILE_MANAGER,
+    /// A directory outside the virtual environment that a wheel's `.pth` file adds to `sys.path`.
+    OUTSIDE_PATH,
+    /// A file in a virtual environment that is outside the module and script directories, such as a
+    /// C header.
+    NOT_IMPORTED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+}

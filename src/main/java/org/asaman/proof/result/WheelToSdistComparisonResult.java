@@ -1,0 +1,143 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Message;
+
+/// The result of comparing a wheel with its sdist, with or without a rebuild.
+public sealed interface WheelToSdistComparisonResult extends VerificationCheckResult
+    permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
+  /// Creates a [CheckNotRunResult] if the match level is `UNKNOWN`, and a [RebuildCheckResult]
+  /// otherwise.
+  static WheelToSdistComparisonResult of(
+      WheelMatchLevel matchLevel,
+      String summary,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return matchLevel == WheelMatchLevel.UNKNOWN
+        ? new CheckNotRunResult(summary, causes, remarks, findings)
+        : new RebuildCheckResult(
+            matchLevel,
+            summary,
+            false,
+            passesWithNotes(matchLevel, findings),
+            causes,
+            remarks,
+            findings);
+  }
+
+  static WheelToSdistComparisonResult of(WheelMatchLevel matchLevel, String summary) {
+    return of(matchLevel, summary, List.of(), List.of(), List.of());
+  }
+
+  /// Creates a failure that `message` explains. See [#explanation].
+  static WheelToSdistComparisonResult ofFailure(
+      WheelMatchLevel matchLevel,
+      Message message,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks) {
+    // A failed build's details name a local log file, which is useless in a shared summary.
+    String summary =
+        causes.contains(MismatchOrFailureCause.BUILD_FAILS)
+            ? message.oneLine()
+            : VerificationMessageFormatter.toSummary(message);
+    return matchLevel == WheelMatchLevel.UNKNOWN
+        ? new CheckNotRunResult(summary, causes, remarks, List.of(), Optional.of(message))
+        : new RebuildCheckResult(
+            matchLevel, summary, false, false, causes, remarks, List.of(), Optional.of(message));
+  }
+
+  static WheelToSdistComparisonResult ofFailure(
+      WheelMatchLevel matchLevel, Message message, MismatchOrFailureCause... causes) {
+    return ofFailure(matchLevel, message, List.of(causes), List.of());
+  }
+
+  /// Creates a result whose summary is generated from the match level, causes, remarks and
+  /// findings.
+  static WheelToSdistComparisonResult of(
+      WheelMatchLevel matchLevel,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return of(
+        matchLevel,
+        VerificationMessageFormatter.addNotesPrefix(
+            passesWithNotes(matchLevel, findings),
+            VerificationMessageFormatter.formatSummary(matchLevel, findings, remarks, causes)),
+        causes,
+        remarks,
+        findings);
+  }
+
+  /// Creates a result from the differences between the published wheel and the rebuilt wheel.
+  static WheelToSdistComparisonResult ofRebuild(
+      ByteForByteMatchStatus byteMatchStatus,
+      List<VerificationFinding> findings,
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks) {
+    WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
+    boolean hasRewrittenFunctions =
+        VerificationFinding.isProvenExceptBundledLibraries(findings)
+            && findings.stream()
+                .flatMap(finding -> finding.machineCodeReport().stream())
+                .anyMatch(report -> report.rewritten() > 0);
+    return matchLevel == WheelMatchLevel.MATCH
+            && byteMatchStatus == ByteForByteMatchStatus.EXCEPT_FOR_TIMES
+        ? RebuildCheckResult.ofMatchExceptTimestamps(causes, remarks, findings)
+        : of(
+            matchLevel,
+            Stream.concat(
+                    causes.stream(),
+                    Stream.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                        .filter(_ -> hasRewrittenFunctions))
+                .toList(),
+            remarks,
+            findings);
+  }
+
+  private static boolean passesWithNotes(
+      WheelMatchLevel matchLevel, List<VerificationFinding> findings) {
+    return matchLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
+        && findings.stream().anyMatch(VerificationFinding::isNote);
+  }
+
+  default boolean passesWithNotes() {
+    return false;
+  }
+
+  /// Returns the failure with its causes and hints, if the findings alone do not describe it. A
+  /// JSON report or signed result has only the one-line form, [#summary].
+  default Optional<Message> explanation() {
+    return Optional.empty();
+  }
+
+  List<MismatchOrFailureCause> causes();
+
+  default List<String> remarks() {
+    return List.of();
+  }
+
+  /// Returns how closely the wheel matches its rebuild, or `UNKNOWN` if there was no rebuild.
+  default WheelMatchLevel matchLevel() {
+    return WheelMatchLevel.UNKNOWN;
+  }
+
+  @Override
+  default VerificationResultLabel label() {
+    return matchLevel().label();
+  }
+
+  /// Returns true if the rebuilt wheel matched only after the published file timestamps were copied
+  /// into it.
+  default boolean timestampsCopied() {
+    return false;
+  }
+
+  /// Returns a copy of this result with the findings replaced.
+  default WheelToSdistComparisonResult withFindings(List<VerificationFinding> newFindings) {
+    return new CheckNotRunResult(summary(), causes(), remarks(), newFindings, explanation());
+  }
+}

@@ -1,0 +1,51 @@
+package org.asaman.proof.result.recipe;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.requirements.Requirement;
+
+/// Applies the build tool versions recorded in a published wheel or an earlier build to a rebuild.
+/// The versions are passed as constraints, so they cannot override the source's build requirements.
+public final class BuildDependencyConstraints {
+  private BuildDependencyConstraints() {}
+
+  public static SourcePackage addBuildConstraints(
+      SourcePackage source, PublishedWheelRebuilder.ToolSelection buildDependencies) {
+    return buildDependencies
+            instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolvedDependencies
+        ? source.with(
+            source
+                .installer()
+                .plus(
+                    InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
+                    resolvedDependencies.pins()))
+        : source;
+  }
+
+  /// Returns the tools to install in addition to the source's build requirements: the user's extra
+  /// build requirements, and the selected tools named in `allowedNames`.
+  static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
+      SourcePackage source,
+      PublishedWheelRebuilder.ToolSelection buildDependencies,
+      Set<String> allowedNames) {
+    return buildDependencies
+            instanceof
+            PublishedWheelRebuilder.ToolSelection.Resolved(
+                List<String> lockedRequirements,
+                Instant cutoffTime)
+        ? new PublishedWheelRebuilder.ToolSelection.Resolved(
+            Stream.concat(
+                    source.config().extraBuildRequires().stream(),
+                    lockedRequirements.stream()
+                        .filter(requirement ->
+                            allowedNames.contains(Requirement.parse(requirement).name().value())))
+                .toList(),
+            cutoffTime)
+        : buildDependencies;
+  }
+}

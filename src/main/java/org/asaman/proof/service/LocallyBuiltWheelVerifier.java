@@ -1,0 +1,416 @@
+package org.asaman.proof.service;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.diff.ArchiveComparer;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.stress.NondeterminismFindingFormatter;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.asaman.proof.stress.WheelReproducibilityVerifier;
+
+/// Verifies wheels that asaman built by rebuilding them from the user's lock file and settings.
+/// Each wheel's build record must agree with those files.
+///
+/// @param syncedWheels the wheels of a project managed by `asaman sync`, most of which have already
+///   been rebuilt
+record LocallyBuiltWheelVerifier(
+    WheelBuildService buildService,
+    PackageIndexClient index,
+    Optional<TrustedAttestationFetcher> attestationFetcher,
+    LocalRebuildPolicy rebuildPolicy,
+    IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel> syncedWheels,
+    ProgressListener listener) {
+  private static final Message MISSING_SDIST_MESSAGE =
+      Message.of(
+          "the source distribution that the wheel was built from is not on the index",
+          Hint.of("pass `--find-links` with the directory that has it"));
+
+  private static final int MAX_DIFFERENCES_SHOWN = 20;
+
+  IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> verifyAll(
+      List<WheelRebuildRequest> requests) throws InterruptedException {
+    IdentityHashMap<WheelRebuildRequest, WheelVerificationResult> results = new IdentityHashMap<>();
+    IdentityHashMap<WheelRebuildRequest, TrustedBuilderResults> builderResultsByRequest =
+        new IdentityHashMap<>();
+    Map<WheelRebuildRequest.BatchKey, List<WheelRebuildRequest>> batches = new LinkedHashMap<>();
+    for (WheelRebuildRequest request : requests) {
+      WheelWithBuildRecord wheel = request.wheel();
+      Optional<WheelReproducibilityResult> earlierRebuild =
+          Optional.ofNullable(syncedWheels.get(request))
+              .flatMap(SyncedWheelsToVerify.LocallyBuiltWheel::rebuildResult);
+      Optional<WheelVerificationResult> earlyResult =
+          findInputMismatch(request)
+              .map(outcome ->
+                  createResult(request, outcome, LocalRebuildSummary.NONE, Optional.empty()));
+      if (earlyResult.isEmpty() && attestationFetcher.isPresent() && wheel.matchesRecordedHash()) {
+        TrustedBuilderResults builderResults =
+            attestationFetcher
+                .get()
+                .collectVotes(
+                    TrustedAttestationFetcher.WheelQuery.of(wheel.record(), request.expected()));
+        builderResultsByRequest.put(request, builderResults);
+        earlyResult =
+            earlierRebuild.isPresent()
+                ? earlyResult
+                : verifyFromAttestations(request, builderResults);
+      }
+      earlyResult
+          .or(() ->
+              earlierRebuild.map(rebuildResult ->
+                  combineWithBuilderResults(request, rebuildResult, builderResultsByRequest)))
+          .ifPresentOrElse(
+              result -> results.put(request, result),
+              () ->
+                  batches.computeIfAbsent(request.batchKey(), _ -> new ArrayList<>()).add(request));
+    }
+    for (List<WheelRebuildRequest> batch : batches.values()) {
+      Iterator<List<WheelReproducibilityResult>> rebuildResults = rebuildBatch(batch).iterator();
+      for (WheelRebuildRequest request : batch) {
+        results.put(
+            request,
+            combineWithBuilderResults(
+                request, rebuildResults.next().getFirst(), builderResultsByRequest));
+      }
+    }
+    attestationFetcher
+        .filter(_ -> !builderResultsByRequest.isEmpty())
+        .ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
+    return results;
+  }
+
+  private WheelVerificationResult combineWithBuilderResults(
+      WheelRebuildRequest request,
+      WheelReproducibilityResult rebuildResult,
+      IdentityHashMap<WheelRebuildRequest, TrustedBuilderResults> builderResultsByRequest) {
+    WheelVerificationResult result = toVerificationResult(request, rebuildResult);
+    TrustedBuilderResults builderResults = builderResultsByRequest.get(request);
+    return builderResults == null
+        ? result
+        : addAllBuilderDifferences(
+            result.withBuilderAndLocalResults(builderResults),
+            builderResults,
+            request.wheel().wheel());
+  }
+
+  /// Returns a failure if the wheel's build record or the build lock file contradicts the user's
+  /// requirements or settings.
+  private Optional<WheelToSdistComparisonResult> findInputMismatch(WheelRebuildRequest request) {
+    ExpectedBuildInputs expectedInputs = request.expected();
+    WheelWithBuildRecord wheel = request.wheel();
+    boolean isPinned = expectedInputs.isPinned();
+    BuildRecord.Inputs inputs = wheel.record().inputs();
+    return expectedInputs
+        .toProblem(
+            wheel.wheel(),
+            Stream.concat(
+                    expectedInputs.findMismatches(inputs).stream(),
+                    expectedInputs.findOverriddenSettings(inputs).stream())
+                .toList())
+        .map(problem -> {
+          Message message =
+              problem
+                  .message()
+                  .withCause(
+                      ProblemFormatter.abbreviateList(
+                          problem.differences(), MAX_DIFFERENCES_SHOWN));
+          if (!isPinned && wheel.explicitlyNamed()) {
+            throw AsamanException.badFile(wheel.wheel(), message);
+          }
+          return WheelToSdistComparisonResult.ofFailure(
+              isPinned ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,
+              isPinned && isInSyncedProject(request)
+                  ? message
+                      .withoutHints()
+                      .withHints(Hint.of("delete " + wheel.wheel()), SyncedProjectHints.THEN_SYNC)
+                  : message,
+              List.of(MismatchOrFailureCause.OTHER_INPUTS),
+              problem.differences());
+        })
+        .or(() ->
+            expectedInputs
+                .findStaleSettings()
+                .map(problem ->
+                    WheelToSdistComparisonResult.ofFailure(
+                        WheelMatchLevel.UNKNOWN,
+                        describe(request, problem),
+                        MismatchOrFailureCause.OTHER_INPUTS)));
+  }
+
+  /// Returns true if `asaman sync` manages the project, even if the user named a single wheel.
+  private boolean isInSyncedProject(WheelRebuildRequest request) {
+    return syncedWheels.containsKey(request)
+        || !request.expected().installer().config().syncConfigs().isEmpty();
+  }
+
+  private Message describe(WheelRebuildRequest request, Problem problem) {
+    Message message =
+        ProblemFormatter.message(
+            problem instanceof Problem.AtLine locatedProblem ? locatedProblem.problem() : problem);
+    return isInSyncedProject(request) ? SyncedProjectHints.adapt(message) : message;
+  }
+
+  /// Returns a result based on the attestations of trusted builders, or empty if the rebuild policy
+  /// requires a local rebuild.
+  private Optional<WheelVerificationResult> verifyFromAttestations(
+      WheelRebuildRequest request, TrustedBuilderResults builderResults) {
+    Hash sdistHash = Hash.sha256(request.wheel().record().inputs().sdist().sha256());
+    boolean isKnownSdist =
+        request
+                .expected()
+                .line()
+                .filter(line -> line.pinsSdist() && line.hashes().contains(sdistHash))
+                .isPresent()
+            || (request.isFromIndex() && request.wheel().isSdistOnIndex(index));
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+            || (rebuildPolicy == LocalRebuildPolicy.MISSING
+                && isKnownSdist
+                && builderResults.reachesQuorum())
+        ? Optional.of(
+            addAllBuilderDifferences(
+                createResult(
+                        request,
+                        isKnownSdist
+                            ? builderResults.toComparisonResult()
+                            : WheelToSdistComparisonResult.ofFailure(
+                                WheelMatchLevel.UNKNOWN, MISSING_SDIST_MESSAGE),
+                        LocalRebuildSummary.NONE,
+                        Optional.empty())
+                    .withBuilderResults(builderResults),
+                builderResults,
+                request.wheel().wheel()))
+        : Optional.empty();
+  }
+
+  private List<List<WheelReproducibilityResult>> rebuildBatch(List<WheelRebuildRequest> batch)
+      throws InterruptedException {
+    Map<Release, WheelWithBuildRecord> wheelsByRelease =
+        batch.stream()
+            .map(WheelRebuildRequest::wheel)
+            .collect(
+                Collectors.toMap(
+                    WheelWithBuildRecord::release,
+                    wheel -> wheel,
+                    (_, duplicateWheel) -> {
+                      throw AsamanException.badFile(
+                          duplicateWheel.wheel(),
+                          "another wheel in this run has the same name and version",
+                          Hint.command(
+                              "to verify this one separately, run",
+                              "asaman",
+                              "verify",
+                              duplicateWheel.wheel()));
+                    }));
+    boolean usesSandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
+    return buildService.rebuild(
+        batch,
+        rebuilds ->
+            new WheelReproducibilityVerifier(
+                rebuilds, Set.of(), false, usesSandbox, wheelsByRelease, List.of(), listener),
+        listener);
+  }
+
+  /// Compares the local wheel with each different wheel that a trusted builder produced, and adds
+  /// the differences to the result.
+  private WheelVerificationResult addAllBuilderDifferences(
+      WheelVerificationResult result, TrustedBuilderResults builderResults, Path localWheel) {
+    WheelVerificationResult updatedResult = result;
+    for (TrustedBuilderResults.BuilderResult builderResult : builderResults.votes()) {
+      Optional<Digest> builderWheelDigest =
+          attestationFetcher.flatMap(
+              collector -> collector.downloadDifferingWheel(builderResult, buildService.store()));
+      if (builderWheelDigest.isPresent()) {
+        updatedResult =
+            addBuilderDifferences(
+                updatedResult, localWheel, builderResult.builder(), builderWheelDigest.get());
+      }
+    }
+    return updatedResult;
+  }
+
+  private WheelVerificationResult addBuilderDifferences(
+      WheelVerificationResult result,
+      Path localWheel,
+      String builderName,
+      Digest builderWheelDigest) {
+    DiskCacheStore store = buildService.store();
+    try (ScratchFolder scratchDirectory = store.createScratchFolder("other")) {
+      Path builderWheel = scratchDirectory.resolve("other.whl");
+      store.materialize(builderWheelDigest, builderWheel);
+      Map<String, List<ArchiveDifference>> differencesByMember =
+          new ArchiveComparer()
+              .compare(builderWheel, localWheel).differences().stream()
+                  .collect(
+                      Collectors.groupingBy(
+                          ArchiveDifference::member, LinkedHashMap::new, Collectors.toList()));
+      List<VerificationFinding> findings = new ArrayList<>(result.wheelComparison().findings());
+      differencesByMember.forEach((path, differences) ->
+          findings.add(
+              new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
+                  .withHeadlineDetail(new FindingHeadlineDetail.BuilderName(builderName))));
+      return result.withWheelComparison(result.wheelComparison().withFindings(findings));
+    } catch (AsamanException _) {
+      return result; // The builder's file is not a valid wheel, so there is nothing to compare.
+    } catch (IOException e) {
+      throw AsamanException.unreadable(localWheel, e);
+    }
+  }
+
+  private WheelVerificationResult toVerificationResult(
+      WheelRebuildRequest request, WheelReproducibilityResult rebuildResult) {
+    boolean matchesRebuild =
+        rebuildResult.isReproducible()
+            && rebuildResult.sha256().equals(request.wheel().digest().hash());
+    if (matchesRebuild && !request.wheel().matchesRecordedHash()) {
+      return WheelVerificationResult.ofSyncOutputMismatch(
+          DistributionFileId.of(request.wheel().name(), rebuildResult.sha256()),
+          Message.of(
+              "the wheel's build record (.build.json) lists the wrong hash",
+              Hint.command("to write it again, run", "asaman", "sync")));
+    }
+    return createResult(
+        request,
+        matchesRebuild
+            ? WheelToSdistComparisonResult.of(
+                WheelMatchLevel.MATCH, "", List.of(), rebuildResult.notes(), List.of())
+            : explainFailure(request, rebuildResult),
+        new LocalRebuildSummary(
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            rebuildResult.rebuilds().size(),
+            rebuildResult.duration()),
+        rebuildResult.buildRecord().filter(_ -> matchesRebuild));
+  }
+
+  private WheelToSdistComparisonResult explainFailure(
+      WheelRebuildRequest request, WheelReproducibilityResult rebuildResult) {
+    if (TamperedWheelDetector.isTampered(request, rebuildResult)) {
+      return TamperedWheelDetector.createTamperedResult(
+          request.wheel(),
+          rebuildResult,
+          Optional.ofNullable(syncedWheels.get(request))
+              .map(SyncedWheelsToVerify.LocallyBuiltWheel::hints)
+              .orElse(List.of()));
+    }
+    if (rebuildResult.problem().isPresent()) {
+      Problem problem = rebuildResult.problem().get();
+      Stream<String> errorLines =
+          ProblemFormatter.messages(problem).stream()
+              .flatMap(error -> error.withoutHints().lines().stream());
+      return WheelToSdistComparisonResult.ofFailure(
+          WheelMatchLevel.UNKNOWN,
+          describe(request, problem),
+          List.of(classifyFailure(problem)),
+          Stream.concat(errorLines, rebuildResult.notes().stream()).toList());
+    }
+    List<String> causes =
+        rebuildResult.causes().stream()
+            .map(cause ->
+                cause.cause()
+                    + ": "
+                    + NondeterminismFindingFormatter.formatDetail(cause)
+                    + (cause.affectedMembers().isEmpty()
+                        ? ""
+                        : " (in " + String.join(", ", cause.affectedMembers()) + ")"))
+            .toList();
+    Message message =
+        Message.of("the wheel does not match its rebuild")
+            .withCause(
+                causes.isEmpty()
+                    ? "your lock file and settings produce " + rebuildResult.filename()
+                    : causes.getFirst())
+            .withDetails(
+                TamperedWheelDetector.describeAddedContent(request.wheel(), rebuildResult).stream()
+                    .toList())
+            .withHints(Hint.of("find out why the builds differ before you install the wheel"));
+    return WheelToSdistComparisonResult.ofFailure(
+        WheelMatchLevel.DIFFERS,
+        message,
+        List.of(),
+        Stream.concat(causes.stream(), rebuildResult.notes().stream()).toList());
+  }
+
+  private static MismatchOrFailureCause classifyFailure(Problem problem) {
+    return switch (problem) {
+      case Problem.AtLine locatedProblem -> classifyFailure(locatedProblem.problem());
+      case Problem.BuildDependencyFailed dependencyFailure ->
+          classifyFailure(dependencyFailure.problem());
+      case Problem.InvalidPin _, Problem.StaleLock _, Problem.HashMismatch _ ->
+          MismatchOrFailureCause.OTHER_INPUTS;
+      case Problem.NotFound _ -> MismatchOrFailureCause.NOT_IN_INDEX;
+      default ->
+          problem.isTransient()
+              ? MismatchOrFailureCause.NO_ANSWER
+              : MismatchOrFailureCause.BUILD_FAILS;
+    };
+  }
+
+  private WheelVerificationResult createResult(
+      WheelRebuildRequest request,
+      WheelToSdistComparisonResult outcome,
+      LocalRebuildSummary rebuildSummary,
+      Optional<BuildRecord> rebuildRecord) {
+    ExpectedBuildInputs expectedInputs = request.expected();
+    LocalWheelProvenance.LockStatus lockStatus =
+        expectedInputs.lockedPins().isPresent()
+            ? LocalWheelProvenance.LockStatus.LOCK
+            : expectedInputs.line().isPresent()
+                ? LocalWheelProvenance.LockStatus.SOURCE_ONLY
+                : request.inputs().isEmpty()
+                    ? LocalWheelProvenance.LockStatus.NO_LOCK
+                    : LocalWheelProvenance.LockStatus.NOT_IN_LOCK;
+    return WheelVerificationResult.of(
+            DistributionFileId.of(expectedInputs.wheel(), request.wheel().digest().hash()), outcome)
+        .withLocalRebuild(
+            rebuildSummary.withInputs(
+                new LocalWheelProvenance(
+                    lockStatus,
+                    expectedInputs.authoritativeFile().toString(),
+                    request.wheel().unpinnedOptions(expectedInputs),
+                    rebuildRecord,
+                    Optional.empty())));
+  }
+}

@@ -1,0 +1,139 @@
+package org.asaman.proof.service;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelTag;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.NeverLoadedFileDetector;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Exempts native binaries from verification in a published wheel that the user selected with
+/// `only-binary`. The user chose not to compile the package, and so trusts its binaries. The
+/// wheel's Python code must still match the sdist.
+///
+/// @param binaryPaths the wheel's extension modules, executables and bundled libraries
+record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPaths) {
+  private static final Set<FindingType> ADDED_FILE_FINDING_TYPES =
+      Set.of(
+          FindingType.ADDED_FILE, FindingType.MISPLACED_FILE, FindingType.UNEXPECTED_MACHINE_CODE);
+  private static final Pattern PACKAGE_DIRECTORY_PATTERN =
+      Pattern.compile("([^/]+\\.data/(pure|plat)lib/)?\\w+/");
+  private static final Pattern NATIVE_LIBRARY_PATTERN =
+      Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
+
+  /// Matches the modules that the `.pth` files of virtualenv, uv and setuptools import whenever
+  /// Python starts.
+  private static final Pattern STARTUP_MODULE_PATTERN =
+      Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
+
+  /// Creates the exemption for a wheel. Returns empty if the wheel has no native binaries, or if
+  /// the user's own `only-binary` setting does not name the package.
+  static Optional<NativeCodeVerificationExemption> forWheel(
+      SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
+    if (!wheel.isNamedInSettings()
+        || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
+      return Optional.empty();
+    }
+    try (WheelFileTree tree = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
+      Set<String> binaryPaths =
+          tree.paths().stream()
+              .filter(path -> AllowDeclaredNativeBinaryRule.isMachineCode(tree, path))
+              .collect(Collectors.toSet());
+      return binaryPaths.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new NativeCodeVerificationExemption(wheel.name().name(), binaryPaths));
+    } catch (AsamanException _) {
+      // A corrupt wheel is reported later, when it is compared with its sdist.
+      return Optional.empty();
+    }
+  }
+
+  /// Returns a copy of the result in which findings about compiler output, such as extension
+  /// modules, are only informational.
+  WheelVerificationResult downgradeBuildOutputFindings(WheelVerificationResult result) {
+    if (!(result.wheelComparison() instanceof QuickCheckResult quickCheck)) {
+      return result;
+    }
+    Set<String> packageDirectories =
+        quickCheck.memberSources().stream()
+            .filter(memberSource ->
+                memberSource.kind() == WheelMemberSource.Kind.COPIED
+                    || memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE)
+            .map(memberSource -> findPackageDirectory(memberSource.path()))
+            .filter(directory -> !directory.isEmpty())
+            .collect(Collectors.toSet());
+    List<VerificationFinding> findings =
+        quickCheck.findings().stream()
+            .map(finding -> isBuildOutput(finding, packageDirectories) ? finding.asNote() : finding)
+            .sorted(VerificationFinding.WORST_FIRST)
+            .toList();
+    QuickCheckResult updatedQuickCheck =
+        new QuickCheckResult(
+            findings,
+            quickCheck.memberSources(),
+            true,
+            quickCheck.hasDynamicFileList(),
+            quickCheck.buildHook());
+    return result
+        .withWheelComparison(updatedQuickCheck)
+        .withQuickCheck(Optional.of(updatedQuickCheck));
+  }
+
+  /// Returns true if the finding is about a native binary or a by-product of compilation, such as a
+  /// Cython-generated header. Returns false if the file replaces a script or is inside another
+  /// project's package.
+  private boolean isBuildOutput(VerificationFinding finding, Set<String> packageDirectories) {
+    String path = finding.path();
+    boolean isAdded = ADDED_FILE_FINDING_TYPES.contains(finding.type());
+    if ((!isAdded && finding.type() != FindingType.CHANGED_FILE)
+        || FileExecutionRisk.mayRunAtPythonStartup(path)) {
+      return false;
+    }
+    boolean isInPackage = packageDirectories.contains(findPackageDirectory(path));
+    if (binaryPaths.contains(path)) {
+      // Allow changed libraries too, because auditwheel and strip modify prebuilt libraries that
+      // come from the sdist.
+      return (isAdded || NATIVE_LIBRARY_PATTERN.matcher(path).matches())
+          && (isInPackage || isProjectBinaryOutsidePackages(path, packageDirectories));
+    }
+    return isInPackage
+        && finding.executionRisk() == FileExecutionRisk.DATA
+        && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
+  }
+
+  /// Returns true if a binary outside the wheel's packages still belongs to the project. Accepts
+  /// bundled libraries, programs or modules named after the project, and private modules such as
+  /// `_cffi_backend`.
+  private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
+    String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
+    boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
+    if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
+      return hasProjectName || packageDirectories.contains(name + "/");
+    }
+    boolean isPrivate = name.startsWith("_") || name.endsWith("__mypyc");
+    return !path.contains("/")
+        && (hasProjectName || isPrivate)
+        && !STARTUP_MODULE_PATTERN.matcher(name).matches();
+  }
+
+  /// Returns the directory of the top-level package that contains `path`, or an empty string if
+  /// there is none.
+  private static String findPackageDirectory(String path) {
+    Matcher matcher = PACKAGE_DIRECTORY_PATTERN.matcher(path);
+    return matcher.lookingAt() ? matcher.group() : "";
+  }
+}

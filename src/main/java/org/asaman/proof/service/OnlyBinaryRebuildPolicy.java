@@ -1,0 +1,91 @@
+package org.asaman.proof.service;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.proof.evidence.SbomWheelEntry;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
+
+/// Decides whether `asaman verify wheels` rebuilds each wheel selected by `only-binary`, or only
+/// compares the wheel's files with its sdist.
+final class OnlyBinaryRebuildPolicy {
+  private final Set<String> packageNames = new HashSet<>();
+  private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
+  private final Map<String, NativeCodeVerificationExemption> exemptionsByFileName = new HashMap<>();
+
+  OnlyBinaryRebuildPolicy(
+      List<SyncedWheelsToVerify.OnlyBinaryWheel> wheels, VerifyOptions options) {
+    for (SyncedWheelsToVerify.OnlyBinaryWheel wheel : wheels) {
+      String fileName = wheel.name().fileName();
+      Optional<NativeCodeVerificationExemption> exemption =
+          options.compilesOnlyBinaryPackages()
+              ? Optional.empty()
+              : NativeCodeVerificationExemption.forWheel(wheel);
+      exemption.ifPresent(wheelExemption -> exemptionsByFileName.put(fileName, wheelExemption));
+      checkModeByFileName.put(
+          fileName,
+          exemption.isPresent()
+              ? CheckMode.SCREEN_ONLY
+              : wheel.canRebuild() ? CheckMode.REBUILD : CheckMode.SCREEN);
+      packageNames.add(wheel.name().name().value());
+    }
+  }
+
+  boolean needsAnyRebuild() {
+    return checkModeByFileName.containsValue(CheckMode.REBUILD);
+  }
+
+  CheckMode selectCheckMode(WheelToVerify wheel) {
+    return wheel instanceof WheelToVerify.Published published
+        ? checkModeByFileName.getOrDefault(published.filename(), CheckMode.REBUILD)
+        : CheckMode.REBUILD;
+  }
+
+  /// Makes the findings about a wheel's native binaries informational, if the wheel has an
+  /// [NativeCodeVerificationExemption].
+  WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
+    return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
+        .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
+        .orElse(quickCheckResult);
+  }
+
+  /// If the result is for an `only-binary` package, records that the wheel was downloaded and which
+  /// sdist it belongs to. The summary counts such wheels separately, and attestations name the
+  /// sdist.
+  WheelVerificationResult markIfPublished(
+      WheelVerificationResult result,
+      List<ReleaseVerificationPlan> plans,
+      PublishedDistributionFetcher fetcher) {
+    if (!packageNames.contains(result.artifact().normalizedName())
+        || result.localRebuild().inputs().isPresent()) {
+      return result;
+    }
+    String fileName = result.artifact().filename();
+    Optional<RebuildRecipe.PublishedFile> sdist =
+        plans.stream()
+            .flatMap(plan -> plan.wheels().stream())
+            .filter(wheel ->
+                wheel instanceof WheelToVerify.Published published
+                    && published.filename().equals(fileName))
+            .findFirst()
+            .flatMap(
+                wheel -> ExceptionTranslator.tryGet(() -> fetcher.findWheelAndSdist(wheel).sdist()))
+            .flatMap(SbomWheelEntry::describeSdist);
+    return result.withLocalRebuild(
+        result
+            .localRebuild()
+            .withInputs(
+                LocalWheelProvenance.forPublishedWheel(
+                    LocalWheelProvenance.LockStatus.PUBLISHED, sdist)));
+  }
+}

@@ -1,0 +1,317 @@
+package org.asaman.proof.service;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.output.AvailableWheelInventory;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.venv.ProjectLockedPackages;
+import org.asaman.proof.check.venv.VenvFileVerifier;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+
+/// Checks that a virtual environment matches the project's lock file and a directory of wheels.
+/// Does not compare the wheels with their source.
+final class VenvToWheelhouseComparer {
+  private final VenvToPublishedWheelsComparer venvComparer;
+  private final VirtualEnvironment environment;
+  private final AvailableWheelInventory wheelhouse;
+  private final Optional<ProjectLockedPackages> projectLock;
+
+  /// The wheel that each installed package is compared with.
+  private final Map<Release, Path> wheelsByRelease = new TreeMap<>();
+
+  private final SortedMap<Release, WheelVerificationResult> results = new TreeMap<>();
+  private final List<VerificationScope.SkippedItem> skippedItems = new ArrayList<>();
+
+  VenvToWheelhouseComparer(
+      VenvToPublishedWheelsComparer venvComparer, AvailableWheelInventory wheelhouse) {
+    this.venvComparer = venvComparer;
+    this.environment = venvComparer.environment();
+    this.wheelhouse = wheelhouse;
+    this.projectLock = ProjectLockedPackages.findForEnvironment(environment);
+  }
+
+  VerificationRunResult run(VerificationPolicy policy) {
+    environment.releases().forEach(this::identifyInstalledWheel);
+    if (results.isEmpty()) {
+      throw AsamanException.badFile(
+          environment.root(),
+          "the virtual environment has none of your packages, so there is nothing to compare",
+          Hint.of("install the wheels first"));
+    }
+    reportWheelhouseWarnings();
+    VenvFileVerifier fileVerifier =
+        venvComparer.compareAllWheels(wheelsByRelease, Optional.of(wheelhouse.location()));
+    wheelsByRelease
+        .keySet()
+        .forEach(release -> {
+          List<VerificationFinding> findings = fileVerifier.listFindings(Optional.of(release));
+          if (!findings.isEmpty()) {
+            results.put(
+                release,
+                venvComparer.failIfModified(
+                    results.getOrDefault(
+                        release,
+                        WheelVerificationResult.unknown(DistributionFileId.of(release), "")),
+                    findings));
+          } else if (!results.containsKey(release)) {
+            skippedItems.add(
+                new VerificationScope.SkippedItem(
+                    VerificationScope.SkipReason.SEED, release.displayName()));
+          }
+        });
+    skippedItems.addAll(fileVerifier.uncheckedFiles());
+    if (projectLock.isEmpty()) {
+      skippedItems.add(
+          new VerificationScope.SkippedItem(
+              VerificationScope.SkipReason.NO_LOCK, environment.root().toString()));
+    }
+    List<WheelVerificationResult> allResults = new ArrayList<>(results.values());
+    allResults.addAll(
+        venvComparer.collectEnvironmentFailures(
+            fileVerifier, fileVerifier.listFindings(Optional.empty())));
+    return policy.evaluate(
+        allResults,
+        new VerificationScope(
+            Optional.of(environment.pythonVersion()),
+            skippedItems,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.of(wheelhouse.location()),
+            false));
+  }
+
+  /// Determines which wheel a package was installed from, and records either that wheel or a
+  /// failure.
+  private void identifyInstalledWheel(Release release) {
+    boolean isInWheelhouse = !wheelhouse.versions(release.name()).isEmpty();
+    if (environment.firstPartyReleases().contains(release)) {
+      skippedItems.add(
+          new VerificationScope.SkippedItem(
+              VerificationScope.SkipReason.OWN_PROJECT, release.displayName()));
+    } else if (new VenvSeedPackageDetector(venvComparer).isSeedPackage(release)
+        && !(isInWheelhouse
+            && projectLock
+                .map(lockedPackages -> lockedPackages.containsPackage(release.name()))
+                .orElse(true))) {
+      identifySeedWheel(release);
+    } else if (projectLock.isPresent()
+        && !projectLock.get().allowsRelease(release)
+        && !isLockedBuildWithLocalVersion(release, projectLock.get())) {
+      recordNotLockedFailure(release, projectLock.get());
+    } else {
+      matchAgainstWheelhouse(release);
+    }
+  }
+
+  /// Returns true if asaman built the release from a locked version and the build added a local
+  /// version label, as in `1.0+cpu`.
+  private boolean isLockedBuildWithLocalVersion(
+      Release release, ProjectLockedPackages lockedPackages) {
+    Version publicVersion = release.version().withoutLocal();
+    return lockedPackages.allowsRelease(new Release(release.name(), publicVersion))
+        && wheelhouse.wheelsOf(release).stream()
+            .flatMap(wheel -> wheel.buildRecord().stream())
+            .anyMatch(record ->
+                Version.tryParse(record.inputs().version()).equals(Optional.of(publicVersion)));
+  }
+
+  /// Finds the wheel for a preinstalled package such as pip, which need not be in the lock file. If
+  /// the package is locked, the installed version must be the locked one or the one bundled with
+  /// Python.
+  private void identifySeedWheel(Release release) {
+    Optional<Path> bundledWheel =
+        new VenvSeedPackageDetector(venvComparer).findMatchingBundledWheel(release);
+    if (bundledWheel.isEmpty()
+        && projectLock.isPresent()
+        && projectLock.get().containsPackage(release.name())
+        && !projectLock.get().allowsRelease(release)) {
+      recordNotLockedFailure(release, projectLock.get());
+      return;
+    }
+    bundledWheel
+        .or(() -> findMatchingPublishedWheel(release))
+        .ifPresentOrElse(
+            wheel -> wheelsByRelease.put(release, wheel),
+            () ->
+                recordFailure(
+                    release,
+                    WheelMatchLevel.UNKNOWN,
+                    Message.of("the installed files match no known wheel")
+                        .withCause("neither your Python nor your index provided a matching one")
+                        .withHints(
+                            Hint.of("check your index, or add the package to your lock file"))));
+  }
+
+  private void recordNotLockedFailure(Release release, ProjectLockedPackages lockedPackages) {
+    String lockFileList =
+        ProblemFormatter.abbreviateList(
+            lockedPackages.lockFiles().stream().map(Path::toString).toList(), 3);
+    List<String> lockedVersions =
+        lockedPackages.findLockedVersions(release.name()).stream().map(String::valueOf).toList();
+    recordFailure(
+        release,
+        WheelMatchLevel.DIFFERS,
+        lockedVersions.isEmpty()
+            ? Message.of(
+                "is installed, but is not in " + lockFileList,
+                Hint.of("uninstall it, or add it to your dependencies"))
+            : Message.of(
+                "is installed, but is locked at %s in %s"
+                    .formatted(ProblemFormatter.abbreviateList(lockedVersions, 3), lockFileList),
+                suggestReinstall()));
+  }
+
+  private Hint suggestReinstall() {
+    return Hint.of(
+        "reinstall it from " + wheelhouse.location() + ", for example with `asaman sync`");
+  }
+
+  private void matchAgainstWheelhouse(Release release) {
+    Optional<AvailableWheelInventory.CheckedWheel> closestWheel =
+        wheelhouse.wheelsOf(release).stream()
+            .min(
+                Comparator.comparingLong(wheel ->
+                    venvComparer
+                        .compareWithInstalledFiles(release, wheel.file())
+                        .differenceCount()));
+    boolean isExactMatch =
+        closestWheel
+            .filter(wheel ->
+                venvComparer.matchesInstalledFiles(release, wheel.file())
+                    && !hasExtraInstalledFiles(release, wheel.file()))
+            .isPresent();
+    Optional<Path> publishedWheel =
+        isExactMatch ? Optional.empty() : findMatchingPublishedWheel(release);
+    publishedWheel
+        .or(() -> closestWheel.map(AvailableWheelInventory.CheckedWheel::file))
+        .ifPresent(wheel -> wheelsByRelease.put(release, wheel));
+    String messagePrefix =
+        publishedWheel.isPresent() ? "the published wheel is installed" : "is installed";
+    if (closestWheel.isEmpty()) {
+      recordFailure(
+          release,
+          WheelMatchLevel.DIFFERS,
+          Message.of(
+              messagePrefix + ", and " + wheelhouse.location() + " has no wheel of it",
+              Hint.of("build its wheel, for example with `asaman sync`, or uninstall it")));
+    } else if (publishedWheel.isPresent()) {
+      recordFailure(
+          release,
+          WheelMatchLevel.DIFFERS,
+          Message.of(
+              messagePrefix + ", not the one in " + wheelhouse.location(), suggestReinstall()));
+    } else {
+      results.put(release, createMatchResult(closestWheel.get()));
+    }
+  }
+
+  private void reportWheelhouseWarnings() {
+    wheelhouse.warnings().forEach(text -> venvComparer.listener().warn(text));
+    Set<ProjectName> installedProjects =
+        results.keySet().stream().map(Release::name).collect(Collectors.toSet());
+    List<String> uninstalledReleases =
+        wheelhouse.byRelease().keySet().stream()
+            .filter(release -> !installedProjects.contains(release.name()))
+            .map(Release::displayName)
+            .toList();
+    if (!uninstalledReleases.isEmpty()) {
+      venvComparer
+          .listener()
+          .note(
+              "some wheels in "
+                  + wheelhouse.location()
+                  + " are not installed: "
+                  + ProblemFormatter.abbreviateList(uninstalledReleases, 10));
+    }
+  }
+
+  /// Returns true if the release has files installed in `site-packages` that `wheel` does not
+  /// contain.
+  private boolean hasExtraInstalledFiles(Release release, Path wheel) {
+    NormalizedWheelFileList installedFiles =
+        NormalizedWheelFileList.of(
+            environment.listFilesIfUnmodified(release).orElse(Set.of()).stream()
+                .filter(path -> !path.startsWith("../"))
+                .toList());
+    return !NormalizedWheelFileList.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
+        .findMissingPaths(installedFiles)
+        .isEmpty();
+  }
+
+  private WheelVerificationResult createMatchResult(AvailableWheelInventory.CheckedWheel wheel) {
+    DistributionFileId artifact =
+        DistributionFileId.of(WheelName.of(wheel.file()), wheel.hash().hex());
+    List<MismatchOrFailureCause> causes =
+        AvailableWheelInventory.hasRecord(wheel.file())
+                || wheelhouse.needsNoBuildRecord().test(wheel.file())
+            ? List.of()
+            : List.of(MismatchOrFailureCause.NO_RECORD);
+    return WheelVerificationResult.of(
+        artifact,
+        WheelToSdistComparisonResult.of(
+            WheelMatchLevel.MATCH,
+            "the installed files match " + wheel.file(),
+            causes,
+            List.of(),
+            List.of()));
+  }
+
+  private void recordFailure(Release release, WheelMatchLevel matchLevel, Message message) {
+    results.put(
+        release,
+        WheelVerificationResult.of(
+                DistributionFileId.of(release),
+                WheelToSdistComparisonResult.ofFailure(matchLevel, message))
+            .withPublicationStatus(WheelPublicationInfo.Status.ALTERED));
+  }
+
+  /// Returns the wheel from the package index that matches the release's installed files, if any.
+  private Optional<Path> findMatchingPublishedWheel(Release release) {
+    PublishedDistributionFetcher fetcher = venvComparer.fetcher();
+    try {
+      return new InstallableWheelFinder(
+              fetcher.store(),
+              fetcher.index(),
+              venvComparer.python(),
+              PublishedDistributionFetcher.WheelFilter.BEST)
+          .select(DependencyToVerify.of(release)).wheels().stream()
+              .map(venvComparer::fetchWheel)
+              .filter(wheel -> venvComparer.matchesInstalledFiles(release, wheel))
+              .findFirst();
+    } catch (AsamanException _) {
+      // Ignoring an index error is safe, because the package then fails verification.
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package org.asaman.proof.service.cache;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
+import java.util.AbstractList;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.zip.InflaterInputStream;
+import org.asaman.formats.archive.ZlibWriter;
+import org.asaman.proof.result.WheelMemberSource;
+import tools.jackson.databind.json.JsonMapper;
+
+/// A list that records which source file each wheel member came from, and stays compressed until it
+/// is read. This saves memory, because a large lock file can cover millions of wheel members.
+final class CompressedListOfFileOrigins extends AbstractList<WheelMemberSource> {
+  private final String compressedBase64;
+  private final int size;
+  private volatile WeakReference<List<WheelMemberSource>> decompressedCache =
+      new WeakReference<>(null);
+
+  CompressedListOfFileOrigins(String compressedBase64, int size) {
+    this.compressedBase64 = compressedBase64;
+    this.size = size;
+  }
+
+  static String compress(List<WheelMemberSource> memberSources) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      ZlibWriter.write(JsonMapper.shared().writeValueAsBytes(memberSources), bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  private List<WheelMemberSource> decompress() {
+    List<WheelMemberSource> memberSources = decompressedCache.get();
+    if (memberSources == null) {
+      InputStream jsonStream =
+          new InflaterInputStream(
+              new ByteArrayInputStream(Base64.getDecoder().decode(compressedBase64)));
+      memberSources = List.of(JsonMapper.shared().readValue(jsonStream, WheelMemberSource[].class));
+      decompressedCache = new WeakReference<>(memberSources);
+    }
+    return memberSources;
+  }
+
+  @Override
+  public WheelMemberSource get(int index) {
+    return decompress().get(index);
+  }
+
+  @Override
+  public Iterator<WheelMemberSource> iterator() {
+    return decompress().iterator();
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+}

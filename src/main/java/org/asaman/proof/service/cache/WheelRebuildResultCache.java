@@ -1,0 +1,109 @@
+package org.asaman.proof.service.cache;
+
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.json.WheelVerificationResultJson;
+
+/// Caches the results of rebuilding published wheels, keyed by the wheel, its sdist, the version of
+/// the comparison rules and the build settings.
+///
+/// @param buildSettingsKey identifies all settings that affect a rebuild
+/// @param baseSettingsKey identifies only the settings that a `--quick` run also knows, such as the
+///   index URLs
+/// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
+///   they change
+public record WheelRebuildResultCache(
+    DiskCacheStore store,
+    String buildSettingsKey,
+    String baseSettingsKey,
+    Supplier<String> toolchainFingerprint) {
+  public Optional<WheelVerificationResult> find(WheelToVerify wheel) {
+    return createWheelKey(wheel)
+        .flatMap(wheelKey ->
+            store
+                .findText(createCacheKey(wheelKey, true))
+                .or(() -> store.findText(createCacheKey(wheelKey, false))))
+        .map(WheelVerificationResultJson::deserialize);
+  }
+
+  public void put(WheelToVerify wheel, WheelVerificationResult result) {
+    // Do not cache network failures or corrupt downloads, which say nothing about the real wheel.
+    if (!result.hasCause(MismatchOrFailureCause.NO_ANSWER)
+        && !(wheel instanceof WheelToVerify.Published && result.isAltered())) {
+      putLatest(wheel, result);
+      boolean isPassing =
+          result.matchLevel().compareTo(WheelMatchLevel.COMPILED) <= 0
+              && !result.hasCause(MismatchOrFailureCause.NOT_PROVEN);
+      createWheelKey(wheel)
+          .ifPresent(wheelKey ->
+              store.putValue(
+                  createCacheKey(wheelKey, isPassing),
+                  WheelVerificationResultJson.serializeForCache(result)));
+    }
+  }
+
+  /// Returns the wheel's most recent conclusive rebuild result, regardless of which interpreters
+  /// and compilers were used.
+  public Optional<WheelVerificationResult> findLatest(WheelToVerify wheel) {
+    return createLatestResultKey(wheel)
+        .flatMap(store::findText)
+        .map(WheelVerificationResultJson::deserialize);
+  }
+
+  public void putLatest(WheelToVerify wheel, WheelVerificationResult result) {
+    if (result.matchLevel() != WheelMatchLevel.UNKNOWN) {
+      createLatestResultKey(wheel)
+          .ifPresent(
+              key -> store.putValue(key, WheelVerificationResultJson.serializeForCache(result)));
+    }
+  }
+
+  private Optional<Digest> createLatestResultKey(WheelToVerify wheel) {
+    return createWheelKey(wheel)
+        .map(wheelKey ->
+            Digest.ofLines(
+                "latest rebuild by rules " + FindingType.RULES_VERSION, baseSettingsKey, wheelKey));
+  }
+
+  private static Optional<String> createWheelKey(WheelToVerify wheel) {
+    return switch (wheel) {
+      case WheelToVerify.Published published ->
+          published
+              .source()
+              .map(sdistSha256 ->
+                  String.join(" ", published.filename(), published.sha256(), sdistSha256)
+                      + published.lockedTime().map(time -> " " + time).orElse(""));
+      case WheelToVerify.OnDisk localWheel ->
+          Optional.of(
+              localWheel.name()
+                  + " "
+                  + localWheel.digest()
+                  + localWheel
+                      .sdist()
+                      .flatMap(DistributionFile::sha256)
+                      .map(sdistSha256 -> " beside " + sdistSha256)
+                      .orElse(""));
+      case WheelToVerify.ByRecipe _ -> Optional.empty();
+    };
+  }
+
+  /// Creates the cache key for a result. The key of a failing result includes today's date and the
+  /// compilers, so the wheel is rechecked when either changes.
+  private Digest createCacheKey(String wheelKey, boolean isPassing) {
+    return Digest.ofLines(
+        "rebuild by rules " + FindingType.RULES_VERSION,
+        buildSettingsKey,
+        wheelKey,
+        isPassing ? "" : LocalDate.now(ZoneOffset.UTC) + toolchainFingerprint.get());
+  }
+}

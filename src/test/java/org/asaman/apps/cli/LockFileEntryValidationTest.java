@@ -1,0 +1,219 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.UntrustedBuilderFixture.DEMO_WHEEL;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.LOCK_FILE;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.assertFails;
+import static org.asaman.apps.cli.UntrustedBuilderFixture.assertPasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
+import org.asaman.sync.verified.TestWheelWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests that asaman rejects tampered entries in the build lock file, and still builds from
+/// legitimate lock files.
+final class LockFileEntryValidationTest {
+  private static final String LIB_WHEEL = "lib-2.0-py3-none-any.whl";
+  private static final String BUILD_VARIABLE_SETTINGS =
+      "[tool.uv]\nextra-build-variables = { demo = { MODE = 'small' } }\n";
+
+  @TempDir Path tempDir;
+  private UntrustedBuilderFixture fixture;
+
+  @BeforeEach
+  void setUp() throws IOException {
+    fixture = new UntrustedBuilderFixture(tempDir);
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"helper", "optional", "windows"})
+  void rejectsBuildDependencyThatNoPackageRequires(String tool) throws IOException {
+    fixture.buildFixture.writeFile(
+        LOCK_FILE, fixture.buildWithDependencies("tool", "lib", tool).lock());
+    assertFails(
+        fixture.buildFixture.build(),
+        "leads to the build tool " + tool + " 2.0",
+        "asaman lock --upgrade");
+    fixture.buildFixture.editLock("[\"lib>=1\"]", "[\"lib>=1\", \"" + tool + "\"]");
+    assertFails(
+        fixture.buildFixture.run("stress", fixture.resolve("requirements.txt").toString()),
+        "leads to the build tool " + tool);
+    assertThat(fixture.resolve(DEMO_WHEEL)).doesNotExist();
+    assertPasses(fixture.buildFixture.lock("--upgrade"));
+    assertPasses(fixture.buildFixture.build());
+  }
+
+  @Test
+  void acceptsBuildDependencyNeededOnlyOnOtherMachines() throws IOException {
+    fixture.buildFixture.writeFile(
+        LOCK_FILE, fixture.buildWithDependencies("tool", "lib", "ls").lock());
+    assertPasses(fixture.buildFixture.build());
+  }
+
+  @Test
+  void rejectsLockThatOmitsTransitiveBuildDependency() {
+    assertPasses(fixture.buildFixture.lock());
+    fixture.buildFixture.editLock("    \"part==2.0\",\n", "");
+    assertFails(fixture.buildFixture.build(), "do not meet part>=2");
+  }
+
+  @Test
+  void rejectsEnvironmentVariableInjectedIntoLockFile() throws IOException {
+    BuildArtifacts buildWithVariable = fixture.buildWithSettings(BUILD_VARIABLE_SETTINGS);
+    fixture.buildFixture.writeFile(LOCK_FILE, buildWithVariable.lock());
+    assertFails(fixture.buildFixture.build(), "extra-build-variables MODE=small");
+    fixture.copyIntoProject(buildWithVariable);
+    assertFails(fixture.verify(), "extra-build-variables MODE=small");
+  }
+
+  @Test
+  void warnsWhenUvSettingsChangedAfterLocking() {
+    fixture.buildFixture.writeFile("pyproject.toml", BUILD_VARIABLE_SETTINGS);
+    assertPasses(fixture.buildFixture.lock());
+    fixture.buildFixture.writeFile(
+        "pyproject.toml", BUILD_VARIABLE_SETTINGS.replace("small", "large"));
+    assertPasses(
+        fixture.buildFixture.buildWithCache("colleague"),
+        "decides, though the settings of your installer changed");
+    assertFails(fixture.verify(), "MODE=large", "asaman lock");
+    fixture.buildFixture.writeFile("pyproject.toml", "");
+    assertPasses(
+        fixture.buildFixture.build(), "decides, though the settings of your installer changed");
+  }
+
+  /// Edits the lock file so that the entry for the build tool `lib` has the given version and
+  /// points to another project's wheel.
+  private void replaceLockedLibWheel(String version) throws IOException {
+    Path originalWheel = fixture.resolve("offered/" + LIB_WHEEL);
+    Path substituteWheel =
+        new TestWheelWriter(fixture.resolve("other"))
+            .add(LIB_WHEEL.replace("2.0", version), "lib", version, "", Map.of("marker.py", ""));
+    fixture.buildFixture.index.add(
+        "other",
+        "other-1.0-py3-none-any.whl",
+        LockAndBuildCommandFixture.readBytes(substituteWheel));
+    String entryTemplate = "%s\", size = %d, hashes = { sha256 = \"%s";
+    fixture.buildFixture.editLock(
+        entryTemplate.formatted(
+            LIB_WHEEL, Files.size(originalWheel), LockAndBuildCommandFixture.sha256(originalWheel)),
+        entryTemplate.formatted(
+            "other-1.0-py3-none-any.whl",
+            Files.size(substituteWheel),
+            LockAndBuildCommandFixture.sha256(substituteWheel)));
+    fixture.buildFixture.writeFile(
+        LOCK_FILE,
+        fixture
+            .buildFixture
+            .readLockFile()
+            .replaceAll("lib(-|==|\"\nversion = \")2.0", "lib$1" + version));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rejectsLockedWheelThatBelongsToAnotherProject(boolean indexListsHashes) throws IOException {
+    assertPasses(fixture.buildFixture.lock());
+    if (!indexListsHashes) {
+      fixture.buildFixture.index.page(
+          "/simple/lib/", "text/html", "<a href='/files/%s'>%1$s</a>".formatted(LIB_WHEEL));
+    }
+    assertPasses(fixture.buildFixture.build());
+    replaceLockedLibWheel("2.0");
+    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+    fixture.buildFixture.editLock("other-1.0-py3-none-any.whl", LIB_WHEEL);
+    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+    assertThat(
+            fixture
+                .buildFixture
+                .run(
+                    "bundle",
+                    fixture.resolve("requirements.txt").toString(),
+                    "-o",
+                    fixture.resolve("b.tar").toString())
+                .err())
+        .contains("the index lacks the wheel");
+    fixture.close();
+    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+  }
+
+  @Test
+  void rejectsLockedVersionThatWasNeverPublished() throws IOException {
+    assertPasses(fixture.buildFixture.lock());
+    replaceLockedLibWheel("2.1");
+    assertFails(fixture.buildFixture.build(), "the index lacks the wheel lib-2.1");
+    fixture.buildFixture.editLock("other-1.0", "lib-2.1");
+    assertPasses(fixture.buildFixture.build(), "only the lock vouches for lib-2.1");
+    assertFails(fixture.verify(), "the index lacks the wheel lib-2.1");
+  }
+
+  @Test
+  void warnsWhenLockedReleaseWasDeletedFromIndex() {
+    assertPasses(fixture.buildFixture.lock());
+    fixture.buildFixture.index.page(
+        "/simple/lib/", "text/html", "<a href='/files/lib-3.0.tar.gz'>lib-3.0.tar.gz</a>");
+    assertPasses(
+        fixture.buildFixture.buildWithCache("colleague"),
+        "warning:",
+        "the index does not list lib 2.0");
+    assertPasses(fixture.verify(), "the index does not list lib 2.0");
+  }
+
+  @Test
+  void buildsFromLockWithWarningWhenIndexIsOffline() {
+    assertPasses(fixture.buildFixture.lock());
+    fixture.close();
+    assertPasses(fixture.buildFixture.build(), "no index confirms its files");
+  }
+
+  @Test
+  void detectsTamperedLockFileWithoutIndexAccess() throws IOException {
+    assertPasses(fixture.buildFixture.lock());
+    assertPasses(fixture.buildFixture.build());
+    assertThat(fixture.buildFixture.build("--no-index").err()).doesNotContain("warning");
+    replaceLockedLibWheel("2.0");
+    assertFails(fixture.buildFixture.build("--no-index"), "the index lacks the wheel " + LIB_WHEEL);
+  }
+
+  @Test
+  void rejectsLockedSdistWhoseHashBelongsToWheel() throws IOException {
+    Path tamperedSdist =
+        UntrustedBuilderFixture.createDemoSource()
+            .file("marker", "")
+            .write(Files.createDirectory(fixture.resolve("other")));
+    fixture.buildFixture.index.add(
+        "demo",
+        "demo-1.0-cp27-none-win32.whl",
+        LockAndBuildCommandFixture.readBytes(tamperedSdist));
+    fixture.buildFixture.writeRequirements(tamperedSdist);
+    assertPasses(fixture.buildFixture.lock("--find-links", fixture.resolve("other").toString()));
+    fixture.buildFixture.writeFile(
+        "requirements.txt",
+        "demo==1.0 --hash=sha256:%s --hash=sha256:%s"
+            .formatted(
+                LockAndBuildCommandFixture.sha256(fixture.sdist),
+                LockAndBuildCommandFixture.sha256(tamperedSdist)));
+    assertFails(fixture.buildFixture.build(), "the index lacks the source distribution");
+  }
+
+  @Test
+  void doesNotSubstitutePublishedWheelForLocalSdist() {
+    fixture.buildFixture.publishWheel("demo", "1.0");
+    fixture.buildFixture.writeFile("requirements.txt", "demo==1.0");
+    assertPasses(fixture.buildFixture.lock("--no-hash", "--only-binary", "demo"));
+    fixture.buildFixture.writeFile("requirements.txt", fixture.sdist.toString());
+    assertThat(fixture.buildFixture.build("--no-hash").err()).contains("is not locked");
+  }
+}

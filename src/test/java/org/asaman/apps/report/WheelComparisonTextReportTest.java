@@ -1,0 +1,106 @@
+package org.asaman.apps.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.proof.compare.diff.TextLineComparer;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FileTextExcerpt;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.junit.jupiter.api.Test;
+
+class WheelComparisonTextReportTest {
+  private static WheelWithPolicyDecisions createWheelWithAddedCode(int number, String code) {
+    VerificationFinding finding =
+        VerificationFinding.of(FindingType.ADDED_FILE, "old.py")
+            .withExcerpt(
+                Optional.of(new FileTextExcerpt(List.of(code, "", "b", "c", "last()"), false)));
+    return VerificationReportFixture.DEFAULT_POLICY.evaluate(
+        WheelVerificationResult.of(
+            new DistributionFileId("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
+            new QuickCheckResult(
+                List.of(finding),
+                List.of(
+                    new WheelMemberSource(
+                        "a.so", WheelMemberSource.Kind.MACHINE_CODE, Optional.empty())),
+                false)));
+  }
+
+  private static String formatReport(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
+    return VerificationReportFixture.formatText(
+        VerificationReport.of(new VerificationRunResult(wheels, VerificationScope.NONE)), verbose);
+  }
+
+  @Test
+  void groupsWheelsWithIdenticalFindings() {
+    List<WheelWithPolicyDecisions> wheels =
+        IntStream.range(0, 60).mapToObj(i -> createWheelWithAddedCode(i, "first()")).toList();
+    assertThat(formatReport(wheels, false))
+        .containsSubsequence(
+            "0 of 60 wheels traced",
+            "60 unexplained",
+            "60 wheels hold machine code",
+            "and 59 more wheels",
+            "first()",
+            "\nhint: to see if a rebuild explains it")
+        .containsOnlyOnce("first()")
+        .doesNotContain("last()", "match", "unknown");
+    assertThat(formatReport(wheels, true)).containsOnlyOnce("5 | last()");
+  }
+
+  @Test
+  void showsCodeHiddenAfterLongWhitespace() {
+    assertThat(
+            formatReport(
+                List.of(
+                    createWheelWithAddedCode(0, "first()"),
+                    createWheelWithAddedCode(1, "first();" + " ".repeat(500) + "pay()")),
+                false))
+        .contains("first(); ... pay()");
+  }
+
+  @Test
+  void showsOnlyChangedLinesOfCrlfFile() {
+    List<ArchiveDifference> changes =
+        TextLineComparer.compareIgnoringLineEndings(
+            "a.py",
+            "a\r\npay()\r\nc\r\nhide()\r\n".getBytes(UTF_8),
+            "a\nb\nc\nd\n".getBytes(UTF_8));
+    assertThat(
+            VerificationFindingFormatter.formatPreview(
+                new VerificationFinding(FindingType.CHANGED_FILE, "a.py", true, true, changes),
+                DiffSideLabels.PUBLISHED_AND_SOURCE,
+                3))
+        .containsExactly("   source | b", "published | pay()", "published | hide()");
+  }
+
+  @Test
+  void explainsThatOnlyRebuildCanProveExactMatch() {
+    WheelVerificationResult passingQuickCheck =
+        createWheelWithAddedCode(0, "")
+            .result()
+            .withWheelComparison(new QuickCheckResult(List.of(), List.of(), false));
+    assertThat(
+            formatReport(
+                VerificationPolicy.of(
+                        Optional.of(VerificationResultLabel.MATCH), VerificationConfig.NONE)
+                    .evaluate(List.of(passingQuickCheck), VerificationScope.NONE)
+                    .evaluatedWheels(),
+                false))
+        .contains("only a rebuild can give");
+  }
+}

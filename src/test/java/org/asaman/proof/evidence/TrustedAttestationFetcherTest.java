@@ -1,0 +1,327 @@
+package org.asaman.proof.evidence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.evidence.SlsaProvenance.BuildType;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.TrustedBuilderResults.BuilderResult;
+import org.asaman.proof.result.VerificationStrictness;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Tests which attestations of trusted builders count toward the quorum for a wheel.
+/// [InvalidAttestationGenerator] generates the fixtures.
+final class TrustedAttestationFetcherTest {
+  private static final Path FIXTURE_DIRECTORY = findFixtureDirectory();
+
+  @TempDir Path tempDir;
+
+  private VerifyingKey builderKey;
+  private VerifyingKey otherKey;
+  private final List<ProgressEvent> events = new java.util.ArrayList<>();
+
+  private static Path findFixtureDirectory() {
+    try {
+      return Path.of(
+              Objects.requireNonNull(TrustedAttestationFetcherTest.class.getResource("builder.pem"))
+                  .toURI())
+          .resolveSibling("");
+    } catch (java.net.URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @BeforeEach
+  void loadKeys() {
+    builderKey =
+        SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("builder.pem"), () -> new char[0]);
+    otherKey =
+        SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("other.pem"), () -> new char[0]);
+  }
+
+  /// Returns the relative paths of all invalid attestation fixtures, in the form
+  /// `KIND/ERROR_CODE/CASE.json`.
+  static List<String> invalidFixturePaths() throws IOException {
+    try (Stream<Path> files = Files.walk(FIXTURE_DIRECTORY)) {
+      return files
+          .map(file -> FIXTURE_DIRECTORY.relativize(file).toString())
+          .filter(name -> name.matches("[a-z]+/(?!good/).*\\.json"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @Test
+  void findsAtLeast80InvalidAttestationFixtures() throws IOException {
+    assertThat(invalidFixturePaths()).hasSizeGreaterThanOrEqualTo(80);
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalidFixturePaths")
+  void rejectsInvalidAttestationWithSpecificErrorCode(String fixturePath) throws IOException {
+    String[] parts = fixturePath.split("/");
+    BuildType buildType = parts[0].equals("build") ? BuildType.BUILD : BuildType.REBUILD;
+    BuilderResult vote =
+        collectSingleVote(buildType, Files.readAllBytes(FIXTURE_DIRECTORY.resolve(fixturePath)));
+    assertThat(vote.what()).endsWith("(" + parts[1] + ")");
+    assertThat(vote.result()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void acceptsValidAttestationFromTrustedBuilder(BuildType buildType) throws IOException {
+    BuilderResult vote = collectSingleVote(buildType, readValidAttestation(buildType));
+    assertThat(vote.what()).isEmpty();
+    assertThat(vote.result()).contains(WheelMatchLevel.MATCH);
+  }
+
+  static List<BuildType> kinds() {
+    return List.of(BuildType.values());
+  }
+
+  @Test
+  void requiresExactMatchFromOldAttestationsInStrictMode() throws IOException {
+    for (WheelMatchLevel result : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED)) {
+      InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
+      writeAttestation(
+          tempDir,
+          generator.builderKey.verifyingKey(),
+          BuildType.REBUILD,
+          generator.createLegacyAttestation(result));
+      TrustedAttestationFetcher collector =
+          createCollector(
+              1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir));
+      TrustedAttestationFetcher.WheelQuery query =
+          createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256);
+      assertThat(
+              collector
+                  .withCheckOptions(false, VerificationStrictness.DEFAULT)
+                  .collectVotes(query)
+                  .reachesQuorum())
+          .isTrue();
+      assertThat(
+              collector
+                  .withCheckOptions(false, VerificationStrictness.NOTES_FAIL)
+                  .collectVotes(query)
+                  .reachesQuorum())
+          .isEqualTo(result == WheelMatchLevel.MATCH);
+    }
+  }
+
+  @Test
+  void distrustsMachineCodeComparisonByOlderAsamanVersion() throws IOException {
+    InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
+    writeAttestation(
+        tempDir,
+        generator.builderKey.verifyingKey(),
+        BuildType.REBUILD,
+        generator.createLegacyAttestation(WheelMatchLevel.EQUIVALENT));
+    TrustedAttestationFetcher collector =
+        createCollector(
+                1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir))
+            .withCheckOptions(true, VerificationStrictness.DEFAULT);
+    assertThat(
+            collector
+                .collectVotes(
+                    createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256))
+                .quorumMatchLevel())
+        .isEqualTo(WheelMatchLevel.COMPILED);
+  }
+
+  @Test
+  void rejectsOversizedAttestationFile() throws IOException {
+    byte[] oversizedAttestation =
+        Arrays.copyOf(readValidAttestation(BuildType.BUILD), InTotoStatement.MAX_FILE_BYTES + 100);
+    assertThat(collectSingleVote(BuildType.BUILD, oversizedAttestation).what())
+        .endsWith("(too-large)");
+  }
+
+  @Test
+  void reportsMismatchWhenBuilderAttestsDifferentWheelHash() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    TrustedBuilderResults votes =
+        collectVotes(
+            BuildType.BUILD, "9".repeat(64), 1, createBuilder("lab", List.of(builderKey), tempDir));
+    assertThat(votes.reachesQuorum()).isFalse();
+    BuilderResult vote = votes.votes().getFirst();
+    assertThat(vote.result()).contains(WheelMatchLevel.DIFFERS);
+    assertThat(vote.other().orElseThrow().sha256())
+        .isEqualTo(InvalidAttestationGenerator.WHEEL_SHA256);
+  }
+
+  @Test
+  void countsBuilderWithTwoSigningKeysOnlyOnce() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    writeAttestation(tempDir, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    TrustedBuilderResults votes =
+        collectVotes(
+            BuildType.BUILD,
+            InvalidAttestationGenerator.WHEEL_SHA256,
+            2,
+            createBuilder("lab", List.of(otherKey, builderKey), tempDir));
+    assertThat(votes.confirmingResults()).hasSize(1);
+    assertThat(votes.reachesQuorum()).isFalse();
+  }
+
+  @Test
+  void ignoresAttestationCopiedFromAnotherBuilder() throws IOException {
+    Path copyDirectory = tempDir.resolve("copied");
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    writeAttestation(
+        copyDirectory, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    TrustedBuilderResults votes =
+        collectVotes(
+            BuildType.BUILD,
+            InvalidAttestationGenerator.WHEEL_SHA256,
+            2,
+            createBuilder("lab", List.of(builderKey), tempDir),
+            createBuilder("thief", List.of(otherKey), copyDirectory));
+    assertThat(votes.confirmingResults()).extracting(BuilderResult::builder).containsExactly("lab");
+  }
+
+  @Test
+  void ignoresBuilderTrustedOnlyForOtherProjects() throws IOException {
+    writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
+    TrustedBuildersConfig.TrustedBuilder builder =
+        new TrustedBuildersConfig.TrustedBuilder(
+            "lab",
+            List.of(builderKey),
+            tempDir.toString(),
+            /* ossRebuild= */ false,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of(ProjectName.of("other")));
+    assertThat(
+            collectVotes(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256, 1, builder)
+                .votes())
+        .isEmpty();
+  }
+
+  @Test
+  void reportsUnreachableBuilderOnlyOnce() {
+    TrustedBuildersConfig.TrustedBuilder unreachableBuilder =
+        new TrustedBuildersConfig.TrustedBuilder(
+            "gone",
+            List.of(builderKey),
+            "http://127.0.0.1:99999/",
+            /* ossRebuild= */ false,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of());
+    TrustedAttestationFetcher collector = createCollector(1, unreachableBuilder);
+    for (int i = 0; i < 3; i++) {
+      assertThat(
+              collector
+                  .collectVotes(
+                      createQuery(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256))
+                  .reachesQuorum())
+          .isFalse();
+    }
+    assertThat(events).hasSize(1);
+    assertThat(events.getFirst().toString()).contains("no evidence of gone");
+  }
+
+  private static byte[] readValidAttestation(BuildType buildType) throws IOException {
+    return Files.readAllBytes(
+        FIXTURE_DIRECTORY.resolve(buildType.label + "/good/" + buildType.label + ".json"));
+  }
+
+  private static void writeAttestation(
+      Path directory, VerifyingKey key, BuildType buildType, byte[] content) throws IOException {
+    Path file =
+        directory.resolve(
+            AttestationDirectory.attestationPath(
+                WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
+                buildType.label,
+                key.shortId(),
+                InTotoStatement.SUFFIX));
+    Files.createDirectories(file.resolveSibling(""));
+    Files.write(file, content);
+  }
+
+  private BuilderResult collectSingleVote(BuildType buildType, byte[] content) throws IOException {
+    writeAttestation(tempDir, builderKey, buildType, content);
+    return collectVotes(
+            buildType,
+            InvalidAttestationGenerator.WHEEL_SHA256,
+            1,
+            createBuilder("lab", List.of(builderKey), tempDir))
+        .votes()
+        .getFirst();
+  }
+
+  private static TrustedBuildersConfig.TrustedBuilder createBuilder(
+      String name, List<VerifyingKey> keys, Path attestationDirectory) {
+    return new TrustedBuildersConfig.TrustedBuilder(
+        name,
+        keys,
+        attestationDirectory.toString(),
+        /* ossRebuild= */ false,
+        Optional.of(Instant.parse("2026-01-01T00:00:00Z")),
+        Optional.of(Instant.parse("2027-01-01T00:00:00Z")),
+        Set.of());
+  }
+
+  private static TrustedAttestationFetcher.WheelQuery createQuery(
+      BuildType buildType, String sha256) {
+    return new TrustedAttestationFetcher.WheelQuery(
+        buildType,
+        WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
+        sha256,
+        InvalidAttestationGenerator.SDIST_SHA256,
+        Optional.of(
+            new ExpectedBuildInputs(
+                WheelName.parse(InvalidAttestationGenerator.WHEEL_FILE_NAME),
+                Path.of("pyproject.toml"),
+                Optional.empty(),
+                Optional.empty(),
+                PackageManagerBuildConfig.NONE)));
+  }
+
+  private TrustedAttestationFetcher createCollector(
+      int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
+    PackageIndexClient index =
+        new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
+    return new TrustedAttestationFetcher(
+        new TrustedBuildersConfig(quorum, List.of(builders)),
+        WheelMatchLevel.COMPILED,
+        index,
+        _ -> {},
+        events::add);
+  }
+
+  private TrustedBuilderResults collectVotes(
+      BuildType buildType,
+      String sha256,
+      int quorum,
+      TrustedBuildersConfig.TrustedBuilder... builders) {
+    return createCollector(quorum, builders).collectVotes(createQuery(buildType, sha256));
+  }
+}
